@@ -133,7 +133,8 @@ It fails if netcd's database is over 1.1 times as large as etcd's.""", [
     ], load("access-log")),
     Benchmark("key-limits", "the CPU time that 100 key limits add to a put", "", """\
 The store has a million keys of 98 kinds. 1,000 clients update them in scattered order, and then create new ones, with
-values of 256 B. It fails if the limits add over 5 % to either.""", [
-        Option("--rounds", 40, "turns of 50,000 puts"), BEFORE,
+values of 256 B. It fails if the limits add over 5 % to either. It also measures a member in which another prefix is
+full, because that member matches each key with the rules.""", [
+        Option("--rounds", 150, "turns of 10,000 puts"), BEFORE,
     ], load("key-limits")),
 ]

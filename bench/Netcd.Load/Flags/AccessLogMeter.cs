@@ -7,7 +7,7 @@ internal sealed class AccessLogMeter(LoadOptions options)
 {
     private const double AddedShareMax = 0.15;
 
-    private readonly PutTurns _turns = new(options);
+    private readonly PutTurns _turns = new(options, putsPerTurn: 50_000);
 
     /// <summary>Returns whether the log is cheap enough. Throws if a put fails, or lacks its line.</summary>
     public async Task<bool> RunAsync()
@@ -23,7 +23,7 @@ internal sealed class AccessLogMeter(LoadOptions options)
 
         var seconds = await _turns.RunAsync(before is null ? [off, on] : [off, on, before], static _ => []);
         LoadException.ThrowUnless(
-            await HasLinesAsync(root, (long)_turns.Rounds * PutTurns.PutsPerTurn), "the access log lacks lines");
+            await HasLinesAsync(root, (long)_turns.Rounds * _turns.PutsPerTurn), "the access log lacks lines");
         if (before is not null)
         {
             _turns.Report("off, beside the older program", seconds[0], seconds[2]);

@@ -7,9 +7,9 @@ namespace Netcd.Load.Flags;
 /// Measures the CPU time that a flag adds to a put. That is less than the noise between two rounds of a
 /// <see cref="Comparer"/>. So all servers stay up, and take many turns of under a second.
 /// </summary>
-internal sealed class PutTurns(LoadOptions options)
+internal sealed class PutTurns(LoadOptions options, int putsPerTurn)
 {
-    public const int PutsPerTurn = 50_000;
+    public int PutsPerTurn => putsPerTurn;
 
     public int Rounds { get; } = Math.Max(2, options.Positive("rounds", 40));
 

@@ -115,12 +115,8 @@ internal sealed class KeyLimitMonitor : IDisposable
 
     private TimeSpan Survey()
     {
-        var (began, rules) = (_time.GetTimestamp(), _source.Rules);
-        _fullest =
-        [
-            .. rules.All.Where(static rule => rule.Action != KeyLimitAction.None).SelectMany(rule =>
-                KeySurvey.Fullest(_member.Store, rules, rule, PrefixesPerRuleMax, _ended.Token)),
-        ];
+        var began = _time.GetTimestamp();
+        _fullest = Limiter.Survey(PrefixesPerRuleMax, _ended.Token);
         var took = _time.GetElapsedTime(began);
         var warned = new Dictionary<string, long>(StringComparer.Ordinal);
         foreach (var full in _fullest.Where(static one => one.Keys > 0 && one.Keys >= one.Rule.KeysMax))

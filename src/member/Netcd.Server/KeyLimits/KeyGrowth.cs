@@ -30,11 +30,9 @@ public sealed record KeyGrowth(PrefixCount Before, long Added)
     private static List<KeyGrowth> Of(StoreView view, KeyLimitRules rules, PlannedWrites writes)
     {
         var created = new SortedDictionary<byte[], (KeyLimit Rule, long Keys)>(KeyComparer.Instance);
-        List<(int Length, KeyLimit Rule)> matches = [];
         foreach (var key in writes.Puts)
         {
-            rules.Match(key, matches);
-            matches.RemoveAll(static match => match.Rule.Action != KeyLimitAction.Refuse);
+            var matches = rules.Match(key).FindAll(static match => match.Rule.Action == KeyLimitAction.Refuse);
             if (matches.Count > 0 && (writes.DeletedIn(key, [.. key, 0]).Any() || Count(view, key, []) == 0))
             {
                 foreach (var (length, rule) in matches)

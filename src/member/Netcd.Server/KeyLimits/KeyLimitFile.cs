@@ -8,7 +8,7 @@ namespace Netcd.Server.KeyLimits;
 /// <summary>Parses the file of <c>--key-limits</c>, which docs/guides/key-limits.md describes.</summary>
 public static class KeyLimitFile
 {
-    /// <summary>Room for several thousand rules. Each byte of a prefix may become a node of the search tree.</summary>
+    /// <summary>Room for several thousand rules. The file is read every second.</summary>
     public const int BytesMax = 256 * 1024;
 
     private const string Usage = "expected PREFIX KEYS, PREFIX KEYS warn, or PREFIX none";
@@ -47,9 +47,9 @@ public static class KeyLimitFile
             var rest = (comment < 0 ? line : line[..comment]).ToString();
             return rest.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) switch
             {
-                ["none"] => new KeyLimit(pattern, 0, KeyLimitAction.None, number),
-                [var keys] => new KeyLimit(pattern, ParseKeys(keys), KeyLimitAction.Refuse, number),
-                [var keys, "warn"] => new KeyLimit(pattern, ParseKeys(keys), KeyLimitAction.Warn, number),
+                ["none"] => new KeyLimit(pattern, 0, KeyLimitAction.None),
+                [var keys] => new KeyLimit(pattern, ParseKeys(keys), KeyLimitAction.Refuse),
+                [var keys, "warn"] => new KeyLimit(pattern, ParseKeys(keys), KeyLimitAction.Warn),
                 _ => throw new FormatException(Usage),
             };
         }

@@ -1,17 +1,20 @@
 namespace Netcd.Server.KeyLimits;
 
 /// <summary>
-/// The rules of one file, in a tree with an edge for each byte and each wildcard. So the time of a search depends on
+/// The rules of one file, in a tree whose edges are runs of bytes, or wildcards. So the time of a search depends on
 /// the key, and hardly on the number of rules. Immutable.
 /// </summary>
 public sealed class KeyLimitRules
 {
     private readonly Node _root = new();
 
+    // Of two rules that match the same prefix, the earlier one here applies.
+    private readonly KeyLimit[] _ranked;
+
     internal KeyLimitRules(IReadOnlyList<KeyLimit> rules)
     {
-        All = rules;
-        foreach (var rule in rules)
+        (All, _ranked) = (rules, [.. rules.OrderBy(static rule => rule.Pattern.Wildcards.Count)]);
+        foreach (var (rank, rule) in _ranked.Index())
         {
             var node = _root;
             for (var part = 0; part < rule.Pattern.Literals.Count; part++)
@@ -19,84 +22,133 @@ public sealed class KeyLimitRules
                 node = part == 0 ? node
                     : rule.Pattern.Wildcards[part - 1] == Wildcard.Folder ? node.Folder ??= new Node()
                     : node.Kind ??= new Node();
-                node = rule.Pattern.Literals[part].Aggregate(node, static (parent, next) => parent.Extend(next));
+                node = node.Extend(rule.Pattern.Literals[part]);
             }
 
-            node.Rule = rule;
+            node.Rank = rank;
         }
     }
 
+    /// <summary>In the order of the file.</summary>
     public IReadOnlyList<KeyLimit> All { get; }
 
-    /// <summary>Fills a list with the prefixes of a key that have a rule, each with the rule that applies.</summary>
-    internal void Match(ReadOnlySpan<byte> key, List<(int Length, KeyLimit Rule)> matches)
+    internal KeyLimit this[int rank] => _ranked[rank];
+
+    /// <summary>Returns the prefixes of a key that have a rule, each with the rule that applies.</summary>
+    internal List<(int Length, KeyLimit Rule)> Match(ReadOnlySpan<byte> key)
     {
-        matches.Clear();
-        Match(_root, key, 0, matches);
+        for (var room = 4; ; room *= 4)
+        {
+            var matches = new (int Length, int Rank)[room];
+            if (Match(key, matches) is var count && count <= room)
+            {
+                return [.. matches.Take(count).Select(match => (match.Length, _ranked[match.Rank]))];
+            }
+        }
     }
 
-    private static void Match(Node? node, ReadOnlySpan<byte> key, int position, List<(int, KeyLimit)> matches)
-    {
-        for (; node is not null; position++)
-        {
-            if (node.Rule is { } rule)
-            {
-                Add(matches, position, rule);
-            }
+    /// <summary>Does the same without allocating. Returns their number, or more than fit.</summary>
+    internal int Match(ReadOnlySpan<byte> key, Span<(int Length, int Rank)> matches) =>
+        Match(_root, key, 0, matches, 0);
 
+    private static int Match(Node? node, ReadOnlySpan<byte> key, int position, Span<(int, int)> matches, int count)
+    {
+        for (; node is not null && count <= matches.Length; position += node?.Edge.Length ?? 0)
+        {
+            count = node.Rank < 0 ? count : Add(matches, count, position, node.Rank);
             var rest = key[position..];
             if (node.Folder is { } folder && PrefixPattern.LengthOf(Wildcard.Folder, rest) is > 0 and var one)
             {
-                Match(folder, key, position + one, matches);
+                count = Match(folder, key, position + one, matches, count);
             }
 
             if (node.Kind is { } kind && PrefixPattern.LengthOf(Wildcard.Kind, rest) is > 0 and var both)
             {
-                Match(kind, key, position + both, matches);
+                count = Match(kind, key, position + both, matches, count);
             }
 
-            node = rest.IsEmpty ? null : node.Find(rest[0]);
+            node = node.Find(rest);
         }
+
+        return count;
     }
 
-    private static void Add(List<(int Length, KeyLimit Rule)> matches, int length, KeyLimit rule)
+    private static int Add(Span<(int Length, int Rank)> matches, int count, int length, int rank)
     {
-        for (var i = 0; i < matches.Count; i++)
+        foreach (ref var match in matches[..count])
         {
-            if (matches[i].Length == length)
+            if (match.Length == length)
             {
-                matches[i] = rule.Overrides(matches[i].Rule) ? (length, rule) : matches[i];
-                return;
+                match.Rank = Math.Min(match.Rank, rank);
+                return count;
             }
         }
 
-        matches.Add((length, rule));
+        if (count < matches.Length)
+        {
+            matches[count] = (length, rank);
+        }
+
+        return count + 1;
     }
 
     private sealed class Node
     {
-        // Most nodes have one child. The others are its siblings.
-        private Node? _child;
-        private Node? _sibling;
-        private byte _edge;
+        // The first byte of each child's edge.
+        private byte[] _firsts = [];
+        private Node[] _children = [];
 
-        public KeyLimit? Rule { get; set; }
+        /// <summary>The bytes that lead here from the parent.</summary>
+        public byte[] Edge { get; private set; } = [];
+
+        /// <summary>The rule that ends here; -1 for none.</summary>
+        public int Rank { get; set; } = -1;
 
         public Node? Folder { get; set; }
 
         public Node? Kind { get; set; }
 
-        public Node? Find(byte edge)
+        /// <summary>Returns the child with whose edge a text begins.</summary>
+        public Node? Find(ReadOnlySpan<byte> text)
         {
-            var child = _child;
-            while (child is not null && child._edge != edge)
+            for (var at = 0; at < _firsts.Length && !text.IsEmpty; at++)
             {
-                child = child._sibling;
+                if (_firsts[at] == text[0])
+                {
+                    return text.StartsWith(_children[at].Edge) ? _children[at] : null;
+                }
             }
 
-            return child;
+            return null;
         }
 
-        public Node Extend(byte edge) => Find(edge) ?? (_child = new Node { _edge = edge, _sibling = _child });
+        /// <summary>Returns the node at the end of a text, and creates it if it is missing.</summary>
+        public Node Extend(ReadOnlySpan<byte> text)
+        {
+            var node = this;
+            for (; !text.IsEmpty; text = text[node.Edge.Length..])
+            {
+                var at = node._firsts.AsSpan().IndexOf(text[0]);
+                if (at < 0)
+                {
+                    node.Add(new Node { Edge = text.ToArray() });
+                    return node._children[^1];
+                }
+
+                var child = node._children[at];
+                if (text.CommonPrefixLength(child.Edge) is var common && common < child.Edge.Length)
+                {
+                    node._children[at] = new Node { Edge = child.Edge[..common] };
+                    child.Edge = child.Edge[common..];
+                    node._children[at].Add(child);
+                }
+
+                node = node._children[at];
+            }
+
+            return node;
+        }
+
+        private void Add(Node child) => (_firsts, _children) = ([.. _firsts, child.Edge[0]], [.. _children, child]);
     }
 }

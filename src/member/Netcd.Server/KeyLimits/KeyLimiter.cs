@@ -14,8 +14,10 @@ namespace Netcd.Server.KeyLimits;
 /// </remarks>
 public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
 {
-    [ThreadStatic]
-    private static List<(int Length, KeyLimit Rule)>? _matches;
+    // A key with more limited prefixes does not pass the quick check.
+    private const int QuickMatchesMax = 8;
+
+    private volatile LeastRoom? _least;
 
     /// <summary>To be noted before the read index for <see cref="Decide"/>.</summary>
     public long Doubts => Accounts.Doubts;
@@ -35,7 +37,12 @@ public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
     /// <param name="reservation">If there is one, the request must be proposed with it.</param>
     public bool TryAdmit(InternalRequestKind kind, ReadOnlySpan<byte> message, out KeyReservation? reservation)
     {
-        var check = new QuickCheck(source.Rules, _matches ??= []);
+        if (HasRoomAnywhere(kind, message, out reservation))
+        {
+            return true;
+        }
+
+        var check = new QuickCheck(source.Rules);
         var fits = kind switch
         {
             InternalRequestKind.Put => Fits(PutRequestView.Parse(message), ref check),
@@ -63,13 +70,13 @@ public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
             return new KeyLimitVerdict { Excess = excess };
         }
 
-        KeyReservation? reservation = null;
+        var reservation = new KeyReservation(Accounts);
         foreach (var (before, added) in growths)
         {
             Accounts.Settle(before.Prefix.ToArray(), doubts);
-            var (account, reserved) = Accounts.Reserve(before.Prefix.Span, added);
-            reservation = new KeyReservation(Accounts, account, added, reservation);
-            if (reserved + account.Count(store) > before.Rule.KeysMax)
+            var (account, reserved) = Accounts.Reserve(before.Rule, before.Prefix.Span, added);
+            reservation.Add(account, added);
+            if (reserved + Accounts.Unsorted.Reserved + account.Count(store) > before.Rule.KeysMax)
             {
                 reservation.Release();
                 return new KeyLimitVerdict { MustWait = true };
@@ -79,9 +86,63 @@ public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
         return new KeyLimitVerdict { Reservation = reservation };
     }
 
+    /// <summary>Returns the fullest prefixes of each rule, and notes the least room of any. May take long.</summary>
+    public IReadOnlyList<PrefixCount> Survey(int prefixesPerRule, CancellationToken cancellation)
+    {
+        var (rules, created) = (source.Rules, store.CreatedKeys);
+        List<PrefixCount> fullest =
+        [
+            .. rules.All.Where(static rule => rule.Action != KeyLimitAction.None)
+                .SelectMany(rule => KeySurvey.Fullest(store, rules, rule, prefixesPerRule, cancellation)),
+        ];
+        var least = fullest.Concat(rules.All.Select(static rule => new PrefixCount(rule, default, 0)))
+            .Where(static one => one.Rule.Action == KeyLimitAction.Refuse)
+            .Select(static one => one.Rule.KeysMax - one.Keys).Append(long.MaxValue).Min();
+        _least = new LeastRoom(rules, least, created);
+        return fullest;
+    }
+
     /// <summary>Whether <see cref="Decide"/> takes little time, whatever the store holds.</summary>
     public static bool IsBrief(InternalRequestKind kind, ReadOnlySpan<byte> message) =>
         kind != InternalRequestKind.Txn || Apply.LightEntries.IsLight(TxnRequestView.Parse(message), false);
+
+    private static long CountPuts(RepeatedMessages operations)
+    {
+        var puts = 0L;
+        foreach (var message in operations)
+        {
+            var operation = RequestOpView.Parse(message);
+            puts += operation.Kind == RequestOpKind.Put ? 1
+                : operation.Kind == RequestOpKind.Txn ? CountPuts(TxnRequestView.Parse(operation.Message))
+                : 0;
+        }
+
+        return puts;
+    }
+
+    private static long CountPuts(TxnRequestView txn) => Math.Max(CountPuts(txn.Success), CountPuts(txn.Failure));
+
+    // Usually even the fullest prefix could take all keys that are new since the survey, and all that are under way.
+    private bool HasRoomAnywhere(InternalRequestKind kind, ReadOnlySpan<byte> message, out KeyReservation? reservation)
+    {
+        reservation = null;
+        if (kind is not (InternalRequestKind.Put or InternalRequestKind.Txn)
+            || _least is not { } least || least.Keys <= PlentyOfKeys || least.Rules != source.Rules)
+        {
+            return false;
+        }
+
+        var puts = kind == InternalRequestKind.Put ? 1 : CountPuts(TxnRequestView.Parse(message));
+        var reserved = Accounts.Unsorted.Reserve(puts) + Accounts.Sorted.Reserved;
+        if (reserved + store.CreatedKeys - least.CreatedKeys > least.Keys - PlentyOfKeys)
+        {
+            Accounts.Unsorted.Release(puts);
+            return false;
+        }
+
+        reservation = new KeyReservation(Accounts, puts);
+        return true;
+    }
 
     private bool Fits(TxnRequestView txn, ref QuickCheck check) =>
         Fits(txn.Success, ref check) && Fits(txn.Failure, ref check);
@@ -108,22 +169,25 @@ public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
             return true;
         }
 
-        check.Rules.Match(put.Key, check.Matches);
-        check.Steps += 1 + check.Matches.Count;
-        if (check.Steps > QuickLimitStepsMax)
+        Span<(int Length, int Rank)> matches = stackalloc (int, int)[QuickMatchesMax];
+        var count = check.Rules.Match(put.Key, matches);
+        check.Steps += 1 + count;
+        if (count > matches.Length || check.Steps > QuickLimitStepsMax)
         {
             return false;
         }
 
-        foreach (var (length, rule) in check.Matches)
+        foreach (var (length, rank) in matches[..count])
         {
+            var rule = check.Rules[rank];
             if (rule.Action != KeyLimitAction.Refuse)
             {
                 continue;
             }
 
             // Reserve first, and then count. A key that is applied in between counts twice, but none is missed.
-            var (account, reserved) = Accounts.Reserve(put.Key[..length], 1);
+            var (account, reserved) = Accounts.Reserve(rule, put.Key[..length], 1);
+            reserved += Accounts.Unsorted.Reserved;
             var room = rule.KeysMax - reserved - account.KeysAtMost(store);
             room = room >= PlentyOfKeys ? room : rule.KeysMax - reserved - account.Count(store);
             if (room < PlentyOfKeys && store.IsLive(put.Key))
@@ -132,7 +196,7 @@ public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
                 continue;
             }
 
-            check.Reservation = new KeyReservation(Accounts, account, 1, check.Reservation);
+            (check.Reservation ??= new KeyReservation(Accounts)).Add(account, 1);
             if (room < 0)
             {
                 return false;
@@ -142,7 +206,9 @@ public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
         return true;
     }
 
-    private record struct QuickCheck(KeyLimitRules Rules, List<(int Length, KeyLimit Rule)> Matches)
+    private sealed record LeastRoom(KeyLimitRules Rules, long Keys, long CreatedKeys);
+
+    private record struct QuickCheck(KeyLimitRules Rules)
     {
         public KeyReservation? Reservation { get; set; }
 

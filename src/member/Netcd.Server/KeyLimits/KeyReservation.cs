@@ -7,13 +7,20 @@ namespace Netcd.Server.KeyLimits;
 public sealed class KeyReservation : IProposalWaiter
 {
     private readonly PrefixAccounts _accounts;
-    private readonly PrefixAccount _account;
-    private readonly long _keys;
-    private readonly KeyReservation? _next;
+    private readonly PrefixAccount _sum;
+    private long _keys;
+
+    // Most requests take one key each under one or two prefixes, and need no list.
+    private PrefixAccount? _first;
+    private PrefixAccount? _second;
+    private List<(PrefixAccount Account, long Keys)>? _others;
     private IProposalWaiter? _waiter;
 
-    internal KeyReservation(PrefixAccounts accounts, PrefixAccount account, long keys, KeyReservation? next) =>
-        (_accounts, _account, _keys, _next) = (accounts, account, keys, next);
+    internal KeyReservation(PrefixAccounts accounts) => (_accounts, _sum) = (accounts, accounts.Sorted);
+
+    /// <summary>For keys that are reserved already, under no particular prefix.</summary>
+    internal KeyReservation(PrefixAccounts accounts, long keys) =>
+        (_accounts, _sum, _keys) = (accounts, accounts.Unsorted, keys);
 
     bool IProposalWaiter.IsAbandoned => _waiter is { IsAbandoned: true };
 
@@ -34,19 +41,37 @@ public sealed class KeyReservation : IProposalWaiter
     void IProposalWaiter.Refused(Refusal refusal)
     {
         var number = _accounts.NextDoubt();
-        for (var part = this; part is not null; part = part._next)
-        {
-            part._account.Doubt(part._keys, number);
-        }
+        _sum.Doubt(_keys, number);
+        _first?.Doubt(1, number);
+        _second?.Doubt(1, number);
+        _others?.ForEach(part => part.Account.Doubt(part.Keys, number));
 
         _waiter?.Refused(refusal);
     }
 
+    internal void Add(PrefixAccount account, long keys)
+    {
+        _sum.Reserve(keys);
+        _keys += keys;
+        if (keys != 1 || _second is not null)
+        {
+            (_others ??= []).Add((account, keys));
+        }
+        else if (_first is null)
+        {
+            _first = account;
+        }
+        else
+        {
+            _second = account;
+        }
+    }
+
     internal void Release()
     {
-        for (var part = this; part is not null; part = part._next)
-        {
-            part._account.Release(part._keys);
-        }
+        _sum.Release(_keys);
+        _first?.Release(1);
+        _second?.Release(1);
+        _others?.ForEach(static part => part.Account.Release(part.Keys));
     }
 }

@@ -8,17 +8,15 @@ namespace Netcd.Server.KeyLimits;
 public static class KeySurvey
 {
     /// <summary>Returns the prefixes of a rule with the most keys. One without wildcards is there if empty.</summary>
-    public static IReadOnlyList<PrefixCount> Fullest(
+    internal static IReadOnlyList<PrefixCount> Fullest(
         MvccStore store, KeyLimitRules rules, KeyLimit rule, int countMax, CancellationToken cancellation)
     {
         var fullest = new PriorityQueue<PrefixCount, long>();
-        List<(int Length, KeyLimit Rule)> matches = [];
         foreach (var prefix in Expand(store, rule.Pattern, 0, rule.Pattern.Literals[0]))
         {
             cancellation.ThrowIfCancellationRequested();
-            rules.Match(prefix, matches);
-            var keys = matches.Contains((prefix.Length, rule)) ? Count(store, prefix) : 0;
-            if (keys > 0 || rule.Pattern.Wildcards.Count == 0)
+            var keys = rules.Match(prefix).Contains((prefix.Length, rule)) ? Count(store, prefix) : 0;
+            if (keys > 0 || rule.Pattern.IsLiteral)
             {
                 fullest.Enqueue(new PrefixCount(rule, prefix, keys), keys);
             }

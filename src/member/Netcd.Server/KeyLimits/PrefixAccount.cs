@@ -9,6 +9,7 @@ namespace Netcd.Server.KeyLimits;
 internal sealed class PrefixAccount(byte[] prefix)
 {
     private const long NotCounted = long.MaxValue / 2;
+    private const long Closed = long.MinValue / 2;
 
     private readonly byte[] _end = PrefixPattern.EndOf(prefix);
     private readonly Lock _gate = new();
@@ -16,16 +17,26 @@ internal sealed class PrefixAccount(byte[] prefix)
     // The last count minus the store's CreatedKeys before it. Invariant: this plus CreatedKeys >= the prefix's keys.
     private long _offset = NotCounted;
 
-    // Invariant: _doubtful <= _reserved. Doubtful keys belong to proposals whose result is unknown.
+    // Invariant: _doubtful <= _reserved until it is closed. Doubtful keys belong to proposals whose result is unknown.
     private long _reserved;
     private long _doubtful;
     private long _lastDoubt;
 
-    /// <summary>Whether no proposal under the prefix waits for its result.</summary>
-    public bool IsIdle => Volatile.Read(ref _reserved) == Volatile.Read(ref _doubtful);
+    public ReadOnlySpan<byte> Prefix => prefix;
 
-    /// <summary>Returns the reserved keys, including these.</summary>
+    public long Reserved => Volatile.Read(ref _reserved);
+
+    /// <summary>Returns the reserved keys, including these; a negative number if the account is closed.</summary>
     public long Reserve(long keys) => Interlocked.Add(ref _reserved, keys);
+
+    /// <summary>Closes the account for good, unless a proposal under the prefix waits for its result.</summary>
+    public bool TryClose()
+    {
+        lock (_gate)
+        {
+            return Interlocked.CompareExchange(ref _reserved, Closed, _doubtful) == _doubtful;
+        }
+    }
 
     public void Release(long keys) => Interlocked.Add(ref _reserved, -keys);
 

@@ -12,10 +12,12 @@ public sealed class PrefixPattern
     private const int WildcardsMax = 8;
 
     private PrefixPattern(string text, List<byte[]> literals, List<Wildcard> wildcards) =>
-        (Text, Literals, Wildcards) = (text, literals, wildcards);
+        (Text, Literals, Wildcards, IsLiteral) = (text, literals, wildcards, wildcards.Count == 0);
 
     /// <summary>The pattern as one line of text.</summary>
     public string Text { get; }
+
+    internal bool IsLiteral { get; }
 
     internal IReadOnlyList<byte[]> Literals { get; }
 

@@ -141,6 +141,16 @@ public sealed class KeyLimitTests
         Assert.Equal(Status.OK, (await api.KvAsync("Txn", Large(10))).Status);
     }
 
+    [Fact]
+    public async Task A_key_with_more_limited_prefixes_than_the_quick_check_takes_counts_for_each()
+    {
+        const string Folder = "/a/b/c/d/e/f/g/h/i/j/";
+        using var api = await StartAsync(Source(string.Concat(Enumerable.Range(1, Folder.Length).Select(length => $"{Folder[..length]} {30 - length}\n"))));
+        await api.KvAsync("Txn", new TxnRequest { Success = { Enumerable.Range(0, 9).Select(key => Put($"{Folder}{key}")) } });
+        Assert.Contains($"under \"{Folder}\": it has 9,", (await api.KvAsync("Put", Put($"{Folder}x").RequestPut)).Status.Message, StringComparison.Ordinal);
+        await api.PutAsync("/a/b/c/d/e/f/g/h/x", "v");
+    }
+
     [Theory]
     [InlineData(10)]
     [InlineData(1500)]
@@ -207,12 +217,36 @@ public sealed class KeyLimitTests
     }
 
     [Fact]
+    public async Task Puts_that_pass_without_a_look_at_their_keys_count_for_every_prefix()
+    {
+        using var api = await TestApi.StartAsync();
+        var source = Source("/*/ 3000");
+        var limiter = new KeyLimiter(api.Member.Store, source);
+        List<KeyReservation> Admit(int most) => [.. Enumerable.Range(0, most)
+            .Select(number => limiter.TryAdmit(InternalRequestKind.Put, Put($"/a/new-{number}").RequestPut.ToByteArray(), out var room) ? room : null)
+            .OfType<KeyReservation>()];
+        await api.PutAsync("/a/before", "v");
+        var sorted = Admit(500);
+        limiter.Survey(1, default);
+        await api.PutAsync("/a/after", "v");
+
+        var all = sorted.Concat(Admit(5000)).ToList();
+        Assert.Equal((2998, 2998 - 500 - 1024), (all.Count, limiter.Accounts.Unsorted.Reserved));
+        Assert.True(limiter.Decide(InternalRequestKind.Put, Put("/a/last").RequestPut.ToByteArray(), 0).MustWait);
+        all.ForEach(static room => room.Release());
+        source.Rules = Source("/*/ 3").Rules;
+        Assert.Single(Admit(5));
+    }
+
+    [Fact]
     public async Task Made_up_prefixes_take_limited_memory_and_do_not_displace_a_reservation()
     {
         using var api = await TestApi.StartAsync();
-        var limiter = new KeyLimiter(api.Member.Store, Source("/*/ 1"));
+        var limiter = new KeyLimiter(api.Member.Store, Source("/*/ 1\n/idle/ 1"));
         bool Admits(string key, out KeyReservation? room) => limiter.TryAdmit(InternalRequestKind.Put, Put(key).RequestPut.ToByteArray(), out room);
         Assert.True(Admits("/a/1", out _));
+        Assert.True(Admits("/idle/1", out var ended));
+        ended!.Release();
         for (var number = 0; number < 5000; number++)
         {
             Assert.True(Admits($"/{number}{new string('x', 2000)}/k", out var room));
@@ -220,7 +254,7 @@ public sealed class KeyLimitTests
         }
 
         Assert.InRange(limiter.Accounts.Bytes, 1, 5 << 20);
-        Assert.False(Admits("/a/2", out _));
+        Assert.Equal((false, true, false), (Admits("/a/2", out _), Admits("/idle/1", out _), Admits("/idle/2", out _)));
     }
 
     [Fact]

@@ -32,8 +32,7 @@ public sealed class KeyLimitFileTests
     [InlineData("a b\0c", "a b\0=7")]
     public void Each_prefix_of_a_key_gets_the_rule_with_the_fewest_wildcards_and_then_the_first(string key, string expected)
     {
-        List<(int Length, KeyLimit Rule)> matches = [];
-        Parse(Cluster).Match(Encoding.UTF8.GetBytes(key), matches);
+        var matches = Parse(Cluster).Match(Encoding.UTF8.GetBytes(key));
         Assert.Equal(expected, string.Join(' ', matches.OrderBy(one => one.Length).Select(one => $"{key[..one.Length]}={one.Rule.KeysMax}")));
     }
 
@@ -69,16 +68,14 @@ public sealed class KeyLimitFileTests
             encoding => Assert.Equal(Describe(Parse(Cluster)), Describe(KeyLimitFile.Parse([.. encoding.GetPreamble(), .. encoding.GetBytes(text)]))));
         Assert.Empty(Parse("").All);
 
-        static string[] Describe(KeyLimitRules rules) => [.. rules.All.Select(rule => $"{rule.Line} {rule.Pattern.Text} {rule.KeysMax} {rule.Action}")];
+        static string[] Describe(KeyLimitRules rules) => [.. rules.All.Select(rule => $"{rule.Pattern.Text} {rule.KeysMax} {rule.Action}")];
     }
 
     [Fact]
     public void A_file_may_have_its_largest_size_in_one_prefix_but_no_more()
     {
         var prefix = new string('k', KeyLimitFile.BytesMax - 2);
-        List<(int Length, KeyLimit Rule)> matches = [];
-        Parse($"{prefix} 1").Match(Encoding.UTF8.GetBytes(prefix), matches);
-        Assert.Single(matches);
+        Assert.Single(Parse($"{prefix} 1").Match(Encoding.UTF8.GetBytes(prefix)));
         Assert.Equal("the file is larger than 256 KiB", Assert.Throws<FormatException>(() => Parse($"{prefix} 10")).Message);
     }
 
