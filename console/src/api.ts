@@ -46,11 +46,11 @@ export function keepToken(): void {
 const escapeTexts = (name: string, value: unknown): unknown =>
   typeof value === "string" && name !== "content" ? visible(value) : value;
 
-/** Passes each line on. A failure is a line too. After an abort, nothing is passed on. */
-export async function ask<T>(url: string, signal: AbortSignal, receive: (line: Line<T>) => void, method = "GET") {
+/** Passes each line on. A failure is a line too. After an abort, nothing is passed on. With a body, it posts. */
+export async function ask<T>(url: string, signal: AbortSignal, receive: (line: Line<T>) => void, body?: string) {
   try {
     const headers = { Authorization: `Bearer ${localStorage.getItem(tokenName) ?? ""}` };
-    const response = await fetch(url, { method, signal, headers });
+    const response = await fetch(url, { method: body === undefined ? "GET" : "POST", body, signal, headers });
     if (!response.body || response.headers.get("Content-Type") !== "application/x-ndjson") {
       const message = response.status === 414 ? "The key is too long for a URL." : `HTTP status ${response.status}`;
       receive({ error: { kind: "invalid", message } });
@@ -112,6 +112,21 @@ export function useQuery<T>(name: string, parameters: Parameters | null = {}, ev
     return () => abort.abort();
   }, [url, round, every]);
   return { ...(state.url === url ? state : start<T>(url)), reload };
+}
+
+/** Posts when it is told to, and keeps the result of the last request. Leaving the view does not stop a write. */
+export function usePost<T>(name: string) {
+  const [outcome, setOutcome] = useState<Line<T> | null>(null);
+  const sent = useRef(0);
+  const send = (parameters: Parameters, body = "") => {
+    const number = ++sent.current;
+    setOutcome({});
+    const receive = (line: Line<T>) => {
+      if ((line.answer ?? line.error) && number === sent.current) setOutcome(line);
+    };
+    void ask<T>(apiUrl(name, parameters), new AbortController().signal, receive, body);
+  };
+  return { isSent: outcome !== null, answer: outcome?.answer, error: outcome?.error, send };
 }
 
 /** Runs an action after a time, or later if the tab is hidden then. A forgotten tab must not load the cluster. */

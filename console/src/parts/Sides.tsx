@@ -9,7 +9,7 @@ import { Loaded, Notice } from "./Status.tsx";
 /** A side is null if it lacks the line. A number stands for that many lines that are left out. */
 type Row = [before: string | null, after: string | null, isChanged: boolean] | number;
 
-interface SidesAnswer {
+export interface SidesAnswer {
   before: string | null;
   after: string | null;
   isSecret: boolean;
@@ -30,48 +30,58 @@ export function Sides({
   return (
     <>
       <div class="body scroll" tabIndex={0} role="region" aria-label="Differences">
-        <Loaded query={query}>
-          {({ before, after, isSecret, lines }) => (
-            <>
-              {isSecret && <RevealBar {...secret} />}
-              {lines.every((row) => typeof row === "number") && <Notice>No line differs.</Notice>}
-              <table class="sides">
-                <thead>
-                  <tr>
-                    <th>
-                      {titles[0]} <span class="muted">{before ?? "no such key"}</span>
-                    </th>
-                    <th>
-                      {titles[1]} <span class="muted">{after ?? "no such key"}</span>
-                    </th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {paired(lines).map((row, index) =>
-                    typeof row === "number" ? (
-                      <tr key={index}>
-                        <td class="folded" colSpan={2}>
-                          {plural(row, "line")} not shown
-                        </td>
-                      </tr>
-                    ) : (
-                      <tr key={index}>
-                        <td class={!row[2] ? "" : row[0] === null ? "gap" : "removed"}>
-                          <Line text={row[0] ?? ""} />
-                        </td>
-                        <td class={!row[2] ? "" : row[1] === null ? "gap" : "added"}>
-                          <Line text={row[1] ?? ""} />
-                        </td>
-                      </tr>
-                    ),
-                  )}
-                </tbody>
-              </table>
-            </>
-          )}
-        </Loaded>
+        <Loaded query={query}>{(answer) => <SidesTable answer={answer} titles={titles} secret={secret} />}</Loaded>
       </div>
       <Command text={query.data?.command} />
+    </>
+  );
+}
+
+export function SidesTable({
+  answer: { before, after, isSecret, lines },
+  titles,
+  secret,
+}: {
+  answer: SidesAnswer;
+  titles: [string, string];
+  secret: Secrecy;
+}) {
+  return (
+    <>
+      {isSecret && <RevealBar {...secret} />}
+      {lines.every((row) => typeof row === "number") && <Notice>No line differs.</Notice>}
+      <table class="sides">
+        <thead>
+          <tr>
+            <th>
+              {titles[0]} <span class="muted">{before ?? "no such key"}</span>
+            </th>
+            <th>
+              {titles[1]} <span class="muted">{after ?? "no such key"}</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {paired(lines).map((row, index) =>
+            typeof row === "number" ? (
+              <tr key={index}>
+                <td class="folded" colSpan={2}>
+                  {plural(row, "line")} not shown
+                </td>
+              </tr>
+            ) : (
+              <tr key={index}>
+                <td class={!row[2] ? "" : row[0] === null ? "gap" : "removed"}>
+                  <Line text={row[0] ?? ""} />
+                </td>
+                <td class={!row[2] ? "" : row[1] === null ? "gap" : "added"}>
+                  <Line text={row[1] ?? ""} />
+                </td>
+              </tr>
+            ),
+          )}
+        </tbody>
+      </table>
     </>
   );
 }

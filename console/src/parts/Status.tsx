@@ -17,6 +17,7 @@ const advice: Partial<Record<string, [title: string, text: string]>> = {
   unreachable: ["The cluster does not answer", ""],
   compacted: ["That revision is gone", "A compaction has removed it. A continuous backup keeps every revision."],
   restored: ["The cluster was restored", ""],
+  conflict: ["There is a conflict", ""],
   missing: ["Not found", ""],
   invalid: ["That is not valid", ""],
 };

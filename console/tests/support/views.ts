@@ -60,6 +60,12 @@ export const views: View[] = [
     fileShows: ["This console has no cluster to write to"],
   },
   {
+    name: "time-revert",
+    path: "/time?view=revert&prefix=/registry/pods/&rev=263",
+    shows: ["to revision 263", pod, "/registry/pods/default/web-1"],
+    fileShows: ["This console has no cluster to write to"],
+  },
+  {
     name: "live",
     path: "/live?change=deleted",
     shows: ["/registry/pods/default/web-1", "/registry/pods/default/web-2"],

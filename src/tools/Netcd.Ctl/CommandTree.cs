@@ -66,6 +66,7 @@ internal static class CommandTree
             .Add("history", () => HistoryCommand.Create(CommandSession.OpenStoreAsync))
             .Add("diff", () => DiffCommand.Create(CommandSession.OpenStoreAsync))
             .Add("undelete", UndeleteCommand.Create)
+            .Add("revert", RevertCommand.Create)
             .Add("edit", EditCommand.Create)
             .Add("k8s", Kubernetes);
     }

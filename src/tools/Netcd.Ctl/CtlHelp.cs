@@ -40,6 +40,10 @@ internal static class CtlHelp
                     "etcdctl undelete --prefix /app/"),
                 ("undelete", "See which can come back from a backup, if the cluster has compacted its history",
                     "etcdctl undelete --prefix /app/ --from=backups"),
+                ("revert", "See how a key would get its value of revision 270 back, and confirm it",
+                    "etcdctl revert /app/config --rev=270"),
+                ("revert", "See how the keys under a prefix differ from a backup, and confirm their revert",
+                    "etcdctl revert --prefix /app/ --from=backups"),
             ]),
             shared.Keys(("edit", "Change a value in $EDITOR", "etcdctl edit /app/config")),
             shared.Objects(

@@ -22,4 +22,13 @@ public static class YamlText
         ArgumentNullException.ThrowIfNull(text);
         return YamlDocument.Read(text);
     }
+
+    /// <summary>Returns a document that ends with a newline.</summary>
+    public static string Document(JsonNode? node)
+    {
+        using var text = new StringWriter();
+        Write(node, text);
+        var document = text.ToString();
+        return document.EndsWith('\n') ? document : document + "\n";
+    }
 }

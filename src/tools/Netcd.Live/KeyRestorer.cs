@@ -7,14 +7,14 @@ using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Live;
 
-/// <summary>Writes deleted keys again, several per transaction, but skips keys that exist again by then.</summary>
+/// <summary>Writes keys, several per transaction, but skips those that have changed since they were seen.</summary>
 public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
 {
     // By default, a server accepts 128 operations and 1.5 MiB in one transaction.
     private const int KeysMax = 100;
     private const int BytesMax = 1 << 20;
 
-    private readonly List<StoredKey> _batch = [];
+    private readonly List<GuardedWrite> _batch = [];
     private readonly List<ReadOnlyMemory<byte>> _skipped = [];
     private long _bytes;
 
@@ -24,7 +24,10 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
 
     public IReadOnlyList<ReadOnlyMemory<byte>> Skipped => _skipped;
 
-    public async Task AddAsync(StoredKey key, CancellationToken cancellation)
+    public Task AddAsync(StoredKey key, CancellationToken cancellation) =>
+        AddAsync(new GuardedWrite(key.Key, 0) { Value = key.Value }, cancellation);
+
+    public async Task AddAsync(GuardedWrite key, CancellationToken cancellation)
     {
         var bytes = key.Key.Length + key.Value.Length;
         if (_batch.Count == KeysMax || (_batch.Count > 0 && _bytes + bytes > BytesMax))
@@ -53,14 +56,16 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
         _bytes = 0;
     }
 
+    /// <summary>Writes one key at once. Returns false if it has changed.</summary>
+    /// <exception cref="EtcdException">The cluster has refused the write, or has not answered.</exception>
+    public async Task<bool> TryWriteAsync(GuardedWrite write, CancellationToken cancellation) =>
+        (await cluster.Client.Kv.TxnAsync(RequestOf([write]), cancellation)).Succeeded;
+
     public async Task<bool> TryReplaceAsync(StoredKey read, ReadOnlyMemory<byte> value, CancellationToken cancellation)
     {
         try
         {
-            var request = new TxnRequest();
-            request.Compare.Add(Cmp.ModRevision(read.Key).EqualTo(read.ModRevision));
-            request.Success.Add(Op.Put(read.Key, value));
-            return (await cluster.Client.Kv.TxnAsync(request, cancellation)).Succeeded;
+            return await TryWriteAsync(new GuardedWrite(read.Key, read.ModRevision) { Value = value }, cancellation);
         }
         catch (EtcdException problem) when (problem.Code == StatusCode.PermissionDenied)
         {
@@ -72,18 +77,22 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
         }
     }
 
-    private async Task<bool> WriteAsync(List<StoredKey> keys, CancellationToken cancellation)
+    private static TxnRequest RequestOf(List<GuardedWrite> writes) => new()
+    {
+        Compare = { writes.Select(static one => Cmp.ModRevision(one.Key).EqualTo(one.SeenRevision)) },
+        Success =
+        {
+            writes.Select(static one => one.IsDeletion
+                ? Op.Delete(one.Key)
+                : Op.Put(one.Key, one.Value, new PutOptions { IgnoreLease = one.SeenRevision > 0 })),
+        },
+    };
+
+    private async Task<bool> WriteAsync(List<GuardedWrite> keys, CancellationToken cancellation)
     {
         try
         {
-            var request = new TxnRequest();
-            foreach (var key in keys)
-            {
-                request.Compare.Add(Cmp.CreateRevision(key.Key).EqualTo(0));
-                request.Success.Add(Op.Put(key.Key, key.Value));
-            }
-
-            var answer = await cluster.Client.Kv.TxnAsync(request, cancellation);
+            var answer = await cluster.Client.Kv.TxnAsync(RequestOf(keys), cancellation);
             Restored += answer.Succeeded ? keys.Count : 0;
             return answer.Succeeded;
         }

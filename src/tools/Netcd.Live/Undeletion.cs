@@ -50,20 +50,31 @@ public sealed class Undeletion(IStoreReader source, IRestoreTarget target, KeySp
     /// Returns each key with the revision of its deletion, which is 0 if the state still has it, and with notes. Other
     /// keys are written on the way. For the objects, call <see cref="DeletedObjects.WriteAsync"/> afterwards.
     /// </summary>
-    public async IAsyncEnumerable<(StoredKey Key, long DeletedAt, IReadOnlyList<string> Notes)> RunAsync(
-        StoreSummary state, [EnumeratorCancellation] CancellationToken cancellation)
+    public IAsyncEnumerable<(StoredKey Key, long DeletedAt, IReadOnlyList<string> Notes)> RunAsync(
+        StoreSummary state, CancellationToken cancellation)
     {
         var keys = new DeletedKeys(source, target.Reader, span, state);
-        await foreach (var (deletedAt, key) in IsFromBackup || IsOneMoment
-            ? keys.ReadBackupAsync(withHistory: !IsOneMoment, cancellation)
-            : keys.ReadOwnAsync((ClusterReader)target.Reader, cancellation))
+        return RunAsync(
+            IsFromBackup || IsOneMoment
+                ? keys.ReadBackupAsync(withHistory: !IsOneMoment, cancellation)
+                : keys.ReadOwnAsync((ClusterReader)target.Reader, cancellation),
+            state.Revision,
+            cancellation);
+    }
+
+    /// <summary>Does the same for keys that the caller has found in the source, up to a revision.</summary>
+    internal async IAsyncEnumerable<(StoredKey Key, long DeletedAt, IReadOnlyList<string> Notes)> RunAsync(
+        IAsyncEnumerable<(long DeletedAt, StoredKey Key)> found, long revision,
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        await foreach (var (deletedAt, key) in found)
         {
             if (!Selects(key))
             {
                 continue;
             }
 
-            if (await objects.TryAddAsync(key, deletedAt == 0 ? state.Revision : deletedAt - 1, cancellation))
+            if (await objects.TryAddAsync(key, deletedAt == 0 ? revision : deletedAt - 1, cancellation))
             {
                 _objects[key.Key.ToArray()] = deletedAt;
                 continue;

@@ -9,7 +9,7 @@ namespace Netcd.Conformance.Ctl;
 internal static partial class AddedCommands
 {
     public static readonly string[] Names =
-        ["backup", "clients", "console", "diff", "doctor", "du", "edit", "history", "k8s", "member replace", "reclaim", "recover", "undelete"];
+        ["backup", "clients", "console", "diff", "doctor", "du", "edit", "history", "k8s", "member replace", "reclaim", "recover", "revert", "undelete"];
 
     /// <summary>The added commands that a help page or a list of completions has.</summary>
     public static IEnumerable<string> In(string list) =>
@@ -39,6 +39,6 @@ internal static partial class AddedCommands
     [GeneratedRegex(@"(?<=^API version: .*\n)netcd version: .*\n", RegexOptions.Multiline)]
     private static partial Regex OwnVersion();
 
-    [GeneratedRegex(@"^\t?(?<name>backup|clients|console|diff|doctor|du|edit|history|k8s|member replace|reclaim|recover|undelete)(?: [a-z-]+)*(?:\t.*)?\n", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\t?(?<name>backup|clients|console|diff|doctor|du|edit|history|k8s|member replace|reclaim|recover|revert|undelete)(?: [a-z-]+)*(?:\t.*)?\n", RegexOptions.Multiline)]
     private static partial Regex Listed();
 }

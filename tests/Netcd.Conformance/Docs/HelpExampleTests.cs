@@ -105,6 +105,7 @@ public sealed partial class HelpExampleTests : IAsyncLifetime
         await ExpectAsync("etcdutl restore", "restored");
         await ShellAsync("must del /app/later; must del /registry/secrets/logging/db-password");
         await ExpectAsync("etcdctl undelete", "(?s)/app/old.*Nothing was written", "(?s)/app/later.*Nothing was written");
+        await ExpectAsync("etcdctl revert", @"(?s)\+ port=80.*Nothing was written", "(?s)restore /app/later.*Nothing was written");
         await ExpectAsync("etcdctl k8s restore", "(?s)db-password.*Nothing was written");
         await ShellAsync("etcdctl k8s restore -n logging --from=backups --yes");
 

@@ -1,10 +1,11 @@
 import { useQuery } from "../../api.ts";
-import { count, dateTime, plural } from "../../format.ts";
+import { dateTime, plural } from "../../format.ts";
 import { ChangeBadge } from "../../parts/Badges.tsx";
 import { Command } from "../../parts/Command.tsx";
 import { RevealBar, type Secrecy } from "../../parts/Controls.tsx";
+import { Difference } from "../../parts/Difference.tsx";
 import { Loaded } from "../../parts/Status.tsx";
-import { here } from "../../router.ts";
+import { here, href, useRoute } from "../../router.ts";
 
 interface Change {
   revision: number;
@@ -23,8 +24,6 @@ interface HistoryAnswer {
   /** The revision of the last compaction. */
   oldest: number;
 }
-
-const lineClasses: Partial<Record<string, string>> = { "+": "added", "-": "removed", "~": "changed" };
 
 export function History({ path, before, secret }: { path: string; before?: string; secret: Secrecy }) {
   const query = useQuery<HistoryAnswer>("history", { key: path, before, reveal: secret.isRevealed });
@@ -63,6 +62,7 @@ function Step({
   change: Change;
   oldest: number;
 }) {
+  const { key, backup } = useRoute().query;
   return (
     <li>
       <div class="actions">
@@ -72,18 +72,10 @@ function Step({
         <span class="actions">
           {version > 0 && <a href={here({ rev: Math.max(revision, oldest), tab: null, before: null })}>Value</a>}
           {revision > oldest && <a href={here({ a: revision - 1, b: revision })}>Side by side</a>}
+          {revision > oldest && <a href={href("time", { view: "revert", key, rev: revision - 1, backup })}>Undo…</a>}
         </span>
       </div>
-      {lines.length > 0 && (
-        <pre class="code">
-          {lines.map((line, index) => (
-            <div key={index} class={lineClasses[line.charAt(0)]}>
-              {line}
-            </div>
-          ))}
-          {moreLines > 0 && <div class="muted">and {count(moreLines)} more lines</div>}
-        </pre>
-      )}
+      <Difference lines={lines} moreLines={moreLines} />
     </li>
   );
 }

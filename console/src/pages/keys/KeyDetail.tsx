@@ -1,10 +1,13 @@
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { CopyButton } from "../../parts/Command.tsx";
 import { Tabs } from "../../parts/Controls.tsx";
 import { Icon } from "../../parts/Icon.tsx";
 import { Sides } from "../../parts/Sides.tsx";
-import { here, type Route } from "../../router.ts";
+import { Notice } from "../../parts/Status.tsx";
+import { here, navigate, type Route } from "../../router.ts";
+import { useSource } from "../../source.ts";
 import { foldersOf, keyName } from "../../text.ts";
+import { DeleteKey, EditKey } from "./Editor.tsx";
 import { History } from "./History.tsx";
 import { Value } from "./Value.tsx";
 
@@ -15,13 +18,27 @@ interface Props {
   back: string;
   /** Whether a wide screen shows the list beside the key. */
   isBeside?: boolean;
+  /** Is called after the key was deleted here. */
+  deleted?: () => void;
 }
 
-export function KeyDetail({ path, query, back, isBeside }: Props) {
+export function KeyDetail({ path, query, back, isBeside, deleted }: Props) {
   const [isRevealed, setRevealed] = useState(false);
   const secret = { isRevealed, set: setRevealed };
   const folder = foldersOf(path).at(-1) ?? "";
-  const tab = query.tab === "history" ? "history" : "value";
+  const isWritable = useSource().canWrite && !query.rev && !query.backup;
+  const tabs = { value: "Value", history: "History", ...(isWritable && { edit: "Edit", delete: "Delete" }) };
+  const tab = Object.keys(tabs).find((name) => name === query.tab) ?? "value";
+  const [written, setWritten] = useState("");
+  useEffect(() => setWritten((last) => (tab === "value" ? last : "")), [tab]);
+  const ends = (word: "saved" | "deleted") => ({
+    back: here({ tab: null }),
+    done: () => {
+      navigate(here({ tab: null }), { replace: true });
+      setWritten(word);
+      if (word === "deleted") deleted?.();
+    },
+  });
   return (
     <>
       <div class="detail-head">
@@ -39,11 +56,20 @@ export function KeyDetail({ path, query, back, isBeside }: Props) {
       <Tabs
         label="Views of the key"
         current={tab}
-        tabs={{ value: "Value", history: "History" }}
+        tabs={tabs}
         link={(name) => here({ tab: name !== "value" && name, before: null, a: null, b: null })}
       />
+      {written && tab === "value" && (
+        <div class="body written" role="alert">
+          <Notice tone="good">The key was {written}. Its history can undo that.</Notice>
+        </div>
+      )}
       {tab === "value" ? (
         <Value path={path} view={query} secret={secret} />
+      ) : tab === "edit" ? (
+        <EditKey path={path} secret={secret} {...ends("saved")} />
+      ) : tab === "delete" ? (
+        <DeleteKey path={path} secret={secret} {...ends("deleted")} />
       ) : query.b ? (
         <Sides
           parameters={{ key: path, a: query.a, b: query.b }}

@@ -5,7 +5,9 @@ import { Command } from "../../parts/Command.tsx";
 import { PageHead, ReloadButton, SearchField } from "../../parts/Controls.tsx";
 import { Empty, Loading, PrefixChoice, Problem } from "../../parts/Status.tsx";
 import { here, navigate, type Route } from "../../router.ts";
+import { useSource } from "../../source.ts";
 import { foldersOf, keyName } from "../../text.ts";
+import { NewKey } from "./Editor.tsx";
 import { FolderDetail } from "./FolderDetail.tsx";
 import { Folders, rowId } from "./folders.ts";
 import { KeyDetail } from "./KeyDetail.tsx";
@@ -22,13 +24,22 @@ export function Keys({ query }: { query: Route["query"] }) {
   useEffect(() => () => folders.close(""), [folders]);
   useEffect(() => folders.reveal(key ?? prefix ?? ""), [folders, key, prefix, round]);
 
-  const reload = () => {
+  const isWritable = useSource().canWrite && !rev && !query.backup;
+  const isCreating = isWritable && query.tab === "new";
+  const [detailRound, setDetailRound] = useState(0);
+  const reloadTree = () => {
     folders.close("");
     setRound(round + 1);
   };
+  const reload = () => {
+    reloadTree();
+    // An editor would lose its text.
+    if (!isCreating && query.tab !== "edit") setDetailRound(detailRound + 1);
+  };
   const select = (path: string, isFolder: boolean) => {
     if (isFolder) folders.open(path);
-    navigate(here({ key: !isFolder && path, prefix: isFolder && path, before: null, a: null, b: null, format: null }));
+    const view = { tab: query.tab === "history" && query.tab, before: null, a: null, b: null, format: null };
+    navigate(here({ key: !isFolder && path, prefix: isFolder && path, ...view }));
   };
   const top = folders.get(root);
   const failure = top?.pages.size === 0 ? top.error : undefined;
@@ -54,9 +65,14 @@ export function Keys({ query }: { query: Route["query"] }) {
             <span class="spinner" /> Measuring… <span aria-hidden="true">{count(folders.measured)} keys</span>
           </span>
         )}
+        {isWritable && (
+          <a class="button" href={here({ tab: "new" })}>
+            New key
+          </a>
+        )}
         <ReloadButton reload={reload} />
       </PageHead>
-      <div class={`split ${key ? "has-detail" : ""}`}>
+      <div class={`split ${key || isCreating ? "has-detail" : ""}`}>
         <section class="card list" aria-label="All keys">
           <div class="bar">
             <SearchField
@@ -90,14 +106,24 @@ export function Keys({ query }: { query: Route["query"] }) {
           )}
           {!text && <Command text={(folders.get(prefix ?? root) ?? top)?.command} />}
         </section>
-        <section key={round} class="card detail" aria-label="Selection">
-          {key ? (
+        <section key={detailRound} class="card detail" aria-label="Selection">
+          {isCreating ? (
+            <NewKey
+              folder={keyName(prefix ?? foldersOf(key ?? "").at(-1) ?? root)}
+              back={here({ tab: null })}
+              done={(path) => {
+                navigate(here({ key: path, prefix: null, tab: null }), { replace: true });
+                reloadTree();
+              }}
+            />
+          ) : key ? (
             <KeyDetail
               key={key}
               path={key}
               query={query}
               back={here({ key: null, prefix: foldersOf(key).at(-1) })}
               isBeside
+              deleted={reloadTree}
             />
           ) : (
             <FolderDetail key={prefix} prefix={prefix ?? root} />

@@ -1,10 +1,14 @@
-import { useQuery } from "../../api.ts";
+import { useState } from "preact/hooks";
+import { apiUrl, ask, useQuery, type Failure } from "../../api.ts";
 import { count } from "../../format.ts";
 import { Code } from "../../parts/Code.tsx";
 import { Command, CopyButton } from "../../parts/Command.tsx";
 import { Facts, RevealBar, Tabs, type Secrecy } from "../../parts/Controls.tsx";
-import { Empty, Loaded, Notice } from "../../parts/Status.tsx";
+import { Icon } from "../../parts/Icon.tsx";
+import { Empty, Loaded, Notice, Problem } from "../../parts/Status.tsx";
 import { here, href, type Route } from "../../router.ts";
+import { useSource } from "../../source.ts";
+import { keyName } from "../../text.ts";
 
 interface ValueAnswer {
   summary: string;
@@ -25,7 +29,7 @@ const titles: Partial<Record<string, string>> = { yaml: "YAML", json: "JSON", te
 
 export function Value({
   path,
-  view: { rev, format, managed },
+  view: { rev, format, managed, backup },
   secret,
 }: {
   path: string;
@@ -33,9 +37,24 @@ export function Value({
   secret: Secrecy;
 }) {
   const query = useQuery<ValueAnswer>("value", { key: path, rev, format, managed, reveal: secret.isRevealed });
+  const [failure, setFailure] = useState<Failure | undefined>();
+  const download = () =>
+    void ask<ValueAnswer>(
+      apiUrl("value", { key: path, rev, format: "hex", reveal: secret.isRevealed }),
+      AbortSignal.timeout(60_000),
+      ({ answer, error }) => {
+        const isHidden = answer && answer.format !== "hex";
+        setFailure(isHidden ? { kind: "conflict", message: "the value has become a secret" } : error);
+        if (answer && !isHidden) save(path, answer.content);
+      },
+    );
+  const isPresent = useSource().kind === "cluster" && !rev && !backup;
+  const shown = query.error?.kind === "missing" ? 0 : query.data?.modRevision;
   return (
     <>
       <div class="body scroll" tabIndex={0} role="region" aria-label="Value">
+        {isPresent && shown !== undefined && !query.isLoading && <News path={path} shown={shown} show={query.reload} />}
+        {failure && <Problem error={failure} />}
         <Loaded query={query}>
           {(value) => (
             <>
@@ -70,6 +89,11 @@ export function Value({
                       <a href={here({ managed: !managed })}>{managed ? "Hide" : "Show"} managedFields</a>
                     )}
                     {value.format !== "hex" && <CopyButton text={value.content} label="Copy the value" />}
+                    {value.formats.includes("hex") && (
+                      <button class="quiet" title="Download" aria-label="Download the value" onClick={download}>
+                        <Icon name="download" />
+                      </button>
+                    )}
                   </div>
                   {value.content ? (
                     <Code format={value.format} content={value.content} />
@@ -90,4 +114,29 @@ export function Value({
       <Command text={query.data?.command} />
     </>
   );
+}
+
+/** Says that the key has changed. The value stays as it is, because somebody may be reading it. */
+function News({ path, shown, show }: { path: string; shown: number; show: () => void }) {
+  const now = useQuery<{ modRevision: number }>("stamp", { key: path }, 2000).data?.modRevision ?? shown;
+  if (now === shown) return null;
+  return (
+    <Notice tone="warn">
+      <div class="actions spread" role="status">
+        {now === 0 ? "The key has been deleted." : `The key has changed at revision ${now}.`}
+        <button onClick={show}>Show the present</button>
+      </div>
+    </Notice>
+  );
+}
+
+/** Saves bytes in a file that is named after the last part of their key. */
+function save(path: string, base64: string): void {
+  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
+  const name = keyName(path.slice(path.lastIndexOf("/") + 1)).replace(/[^\p{L}\p{N}._-]/gu, "_");
+  link.download = name.slice(-100).replace(/^\.+/, "") || "value";
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }

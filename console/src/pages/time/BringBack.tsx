@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import { apiUrl, ask, useQuery, type Answer, type Failure } from "../../api.ts";
+import { usePost, useQuery } from "../../api.ts";
 import { count, plural } from "../../format.ts";
 import { Card, Table } from "../../parts/Cards.tsx";
 import { Command } from "../../parts/Command.tsx";
 import { Empty, Loaded, Loading, Notice, Problem } from "../../parts/Status.tsx";
-import { here, navigate, type Parameters, type Route } from "../../router.ts";
+import type { Parameters, Route } from "../../router.ts";
 import { useSource } from "../../source.ts";
-import { keyName, typedKey } from "../../text.ts";
+import { SubjectForm, subjectOf } from "./SubjectForm.tsx";
 
 /** A file's console has no cluster to compare with, so its answer is only the command. */
 interface Plan {
@@ -19,68 +19,19 @@ interface Plan {
   readAt?: undefined;
 }
 
-type Written = Plan & Answer & { restored: number; skipped: number };
-
-const subjects = { key: "One key", prefix: "All keys with a prefix", namespace: "A namespace of Kubernetes" };
-const examples = { key: "/app/config", prefix: "/app/", namespace: "shop" };
-
-type Subject = keyof typeof subjects;
+type Written = Plan & { restored: number; skipped: number };
 
 export function BringBack({ query }: { query: Route["query"] }) {
-  const given = (["namespace", "prefix", "key"] as const).find((name) => query[name]);
-  const [subject, setSubject] = useState<Subject>(given ?? "key");
-  const key = query.prefix ?? query.key ?? "";
-  const [name, setName] = useState(given === "namespace" ? (query.namespace ?? "") : keyName(key));
-  const [revision, setRevision] = useState(query.rev ?? "");
+  const given = subjectOf(query);
   const [round, setRound] = useState(0);
-  // The revision came with the earlier subject, and would hide what was written after it.
-  const choose = (other: Subject) => {
-    setSubject(other);
-    setRevision("");
-  };
-  const submit = (event: Event) => {
-    event.preventDefault();
-    // Escapes such as \n are ambiguous, so a name that was not edited keeps its bytes.
-    const value = subject === "namespace" ? name.trim() : name === keyName(key) ? key : typedKey(name);
-    navigate(here({ key: null, prefix: null, namespace: null, [subject]: value, rev: revision }));
-    setRound(round + 1);
-  };
   return (
     <>
-      <form class="card restore" onSubmit={submit}>
-        <label class="field">
-          What
-          <select value={subject} onChange={(event) => choose(event.currentTarget.value as Subject)}>
-            {Object.entries(subjects).map(([value, title]) => (
-              <option key={value} value={value}>
-                {title}
-              </option>
-            ))}
-          </select>
-        </label>
-        <label class="field wide">
-          {subject === "key" ? "Key" : subject === "prefix" ? "Prefix" : "Namespace"}
-          <input
-            required
-            value={name}
-            placeholder={examples[subject]}
-            spellcheck={false}
-            autocapitalize="off"
-            onInput={(event) => setName(event.currentTarget.value)}
-          />
-        </label>
-        <label class="field">
-          As of revision
-          <input
-            type="number"
-            min={1}
-            value={revision}
-            placeholder="before the deletion"
-            onInput={(event) => setRevision(event.currentTarget.value)}
-          />
-        </label>
-        <button class={given ? "" : "primary"}>Dry run</button>
-      </form>
+      <SubjectForm
+        query={query}
+        subjects={["key", "prefix", "namespace"]}
+        usualRevision={() => "before the deletion"}
+        submitted={() => setRound(round + 1)}
+      />
       {given ? (
         <DryRun
           key={round}
@@ -102,18 +53,8 @@ export function BringBack({ query }: { query: Route["query"] }) {
 function DryRun({ parameters, noun, again }: { parameters: Parameters; noun: string; again: () => void }) {
   const { canWrite } = useSource();
   const query = useQuery<Plan>("restore-plan", parameters);
-  const [outcome, setOutcome] = useState<{ answer?: Written; error?: Failure } | null>(null);
-  const write = (plan: string) => {
-    setOutcome({});
-    const url = apiUrl("restore", { ...parameters, plan });
-    void ask<Written>(
-      url,
-      new AbortController().signal,
-      (line) => (line.answer ?? line.error) && setOutcome(line),
-      "POST",
-    );
-  };
-  if (outcome) {
+  const outcome = usePost<Written>("restore");
+  if (outcome.isSent) {
     const { answer, error } = outcome;
     return (
       <Card title="Result" class="grow">
@@ -141,7 +82,7 @@ function DryRun({ parameters, noun, again }: { parameters: Parameters; noun: str
   }
   const plan = query.data;
   const button = canWrite && plan && plan.found > 0 && (
-    <button class="primary" onClick={() => write(plan.plan)}>
+    <button class="primary" onClick={() => outcome.send({ ...parameters, plan: plan.plan })}>
       Restore {plural(plan.found, noun)}
     </button>
   );

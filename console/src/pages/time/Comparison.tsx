@@ -7,7 +7,7 @@ import { SearchField } from "../../parts/Controls.tsx";
 import { Icon } from "../../parts/Icon.tsx";
 import { Sides } from "../../parts/Sides.tsx";
 import { Empty, Loaded } from "../../parts/Status.tsx";
-import { here, navigate, type Route } from "../../router.ts";
+import { here, href, navigate, type Parameters, type Route } from "../../router.ts";
 import { keyName, typedKey } from "../../text.ts";
 
 interface Props {
@@ -31,6 +31,7 @@ export function Comparison({ a, b, query: { key, prefix, from, backup }, refresh
     changes.reload();
   };
   const isDeleted = changes.data?.keys.some(([one, change]) => one === key && change === "deleted");
+  const revert = (parameters: Parameters) => href("time", { view: "revert", backup, ...parameters });
   return (
     <div class={`split ${key ? "has-detail" : ""}`}>
       <section class="card list" aria-label="Keys that differ">
@@ -40,6 +41,11 @@ export function Comparison({ a, b, query: { key, prefix, from, backup }, refresh
             value={keyName(prefix ?? "")}
             submit={(text) => navigate(here({ prefix: typedKey(text), from: null }), { replace: !!prefix })}
           />
+          {prefix && (
+            <a class="button" href={revert({ prefix, rev: a })}>
+              Revert all…
+            </a>
+          )}
         </div>
         <Loaded query={{ ...changes, reload }}>
           {({ keys, next }) => (
@@ -76,6 +82,18 @@ export function Comparison({ a, b, query: { key, prefix, from, backup }, refresh
                 <a class="button" href={here({ view: "restore", prefix: null, from: null, rev: a, backup })}>
                   Bring back…
                 </a>
+              )}
+              {!isDeleted && (
+                <span class="actions">
+                  {!backup && (
+                    <a class="button" href={revert({ key })}>
+                      Undo the last change…
+                    </a>
+                  )}
+                  <a class="button" href={revert({ key, rev: a })}>
+                    Revert to {a}…
+                  </a>
+                </span>
               )}
             </div>
             <Sides

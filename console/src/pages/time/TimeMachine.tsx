@@ -7,6 +7,7 @@ import type { StoreState } from "../../state.ts";
 import { BringBack } from "./BringBack.tsx";
 import { Comparison } from "./Comparison.tsx";
 import { Moment } from "./Moment.tsx";
+import { Revert } from "./Revert.tsx";
 
 /** Without a choice, the comparison reaches this many revisions back. */
 const usualDistance = 100;
@@ -18,7 +19,8 @@ export function TimeMachine({ query }: { query: Route["query"] }) {
   const isLimited = ofAll.error?.kind === "denied";
   const ofPrefix = useQuery<StoreState>("state", isLimited ? { prefix: query.prefix } : null);
   const state = isLimited ? ofPrefix : ofAll;
-  const view = query.view === "restore" ? "restore" : "compare";
+  const view = query.view === "restore" || query.view === "revert" ? query.view : "compare";
+  const subject = [query.key, query.prefix, query.namespace, query.rev, query.backup].join();
   return (
     <div class="page fill time">
       <PageHead title="Time machine">
@@ -36,13 +38,15 @@ export function TimeMachine({ query }: { query: Route["query"] }) {
       <Tabs
         label="Views"
         current={view}
-        tabs={{ compare: "Compare", restore: "Bring back" }}
+        tabs={{ compare: "Compare", revert: "Revert", restore: "Bring back" }}
         link={(name) =>
           here({ view: name !== "compare" && name, key: null, prefix: null, namespace: null, rev: null, from: null })
         }
       />
       {view === "restore" ? (
-        <BringBack key={[query.key, query.prefix, query.namespace, query.rev].join()} query={query} />
+        <BringBack key={subject} query={query} />
+      ) : view === "revert" ? (
+        <Revert key={subject} query={query} />
       ) : (
         <Loaded query={state}>
           {(data) => {

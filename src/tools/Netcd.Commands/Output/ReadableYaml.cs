@@ -11,13 +11,7 @@ public static class ReadableYaml
     /// <summary>The line before an object in protobuf whose kind is not in the table.</summary>
     internal const string UnknownKind = "# unknown kind: fields have numbers instead of names\n";
 
-    public static string Of(JsonNode? node)
-    {
-        using var text = new StringWriter();
-        YamlText.Write(node, text);
-        var document = text.ToString();
-        return document.EndsWith('\n') ? document : document + "\n";
-    }
+    public static string Of(JsonNode? node) => YamlText.Document(node);
 
     /// <summary>
     /// Formats a key's value as a document: an object of Kubernetes with its fields, other text as a string, and other

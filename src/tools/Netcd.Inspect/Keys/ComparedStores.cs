@@ -26,6 +26,10 @@ public sealed class ComparedStores : IAsyncDisposable
 
     internal IStoreReader Second => _second ?? _first;
 
+    /// <summary>Compares stores that the caller keeps, so the result must not be disposed.</summary>
+    public static ComparedStores Of(IStoreReader first, IStoreReader? second, RevisionRange range) =>
+        new(first, second, range);
+
     /// <param name="first">The first store, which stays open.</param>
     /// <param name="revisions">The text of a <see cref="RevisionRange"/>.</param>
     /// <param name="openSecond">Opens the second store; null to compare two revisions of the first.</param>

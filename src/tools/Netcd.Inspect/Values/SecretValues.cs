@@ -25,11 +25,48 @@ public static class SecretValues
             : kind == "Secret" || Words.Any(word => text.Contains(word, StringComparison.OrdinalIgnoreCase));
     }
 
+    /// <summary>Whether a value is a secret, or has secret parts. An encrypted value has none.</summary>
+    public static bool HasSecrets(ReadOnlySpan<byte> key, ValueContent value) =>
+        value.Stored?.Encryption is null && (IsSecret(key, value) || SecretParts.In(value).Count > 0);
+
     /// <summary>
-    /// Returns the fields of two states of a secret without its values. Different values stay different. Returns null
-    /// if nothing may be shown, because one of them is not an intact secret of Kubernetes.
+    /// Returns two states of a key without their secrets. Different secrets stay different. Returns null if nothing may
+    /// be shown.
     /// </summary>
-    public static (JsonObject Before, JsonObject After)? Mask(
+    public static (ValueContent Before, ValueContent After)? Mask(
+        ReadOnlySpan<byte> key, ValueContent before, ValueContent after)
+    {
+        if (IsSecret(key, before) || IsSecret(key, after))
+        {
+            return MaskSecret(key, before, after);
+        }
+
+        var kept = SecretParts.In(before);
+        kept.IntersectWith(SecretParts.In(after));
+        return SecretParts.Replace(before, one => kept.Contains(one) ? Hidden : $"{Hidden} (before)") is { } old
+            && SecretParts.Replace(after, one => kept.Contains(one) ? Hidden : $"{Hidden} (after)") is { } present
+                ? (old, present)
+                : null;
+    }
+
+    /// <summary>Returns the lines of <see cref="ValueDifference"/>, without secrets.</summary>
+    public static IEnumerable<string> Changes(ReadOnlySpan<byte> key, ValueContent? before, ValueContent after)
+    {
+        if (!HasSecrets(key, after) && (before is null || !HasSecrets(key, before)))
+        {
+            return ValueDifference.Lines(before, after);
+        }
+
+        var masked = Mask(key, before ?? after, after);
+        return before is null ? masked is { After: { Fields: null } text } ? ValueDifference.Lines(null, text) : []
+            : masked is var (old, present) && (!old.Bytes.Span.SequenceEqual(present.Bytes.Span)
+                || before.Bytes.Span.SequenceEqual(after.Bytes.Span))
+                ? ValueDifference.Lines(old, present)
+                : ["~ (hidden)"];
+    }
+
+    // Returns null if one of them is not an intact secret of Kubernetes.
+    private static (ValueContent Before, ValueContent After)? MaskSecret(
         ReadOnlySpan<byte> key, ValueContent before, ValueContent after)
     {
         if (before.Fields?.DeepClone() is not JsonObject old || after.Fields?.DeepClone() is not JsonObject present)
@@ -53,6 +90,6 @@ public static class SecretValues
             }
         }
 
-        return (old, present);
+        return (ValueContent.OfFields(old), ValueContent.OfFields(present));
     }
 }

@@ -62,6 +62,12 @@ public sealed class ValueContent
     /// <summary>The value's text; call this only if <see cref="IsText"/> is true.</summary>
     public string Text() => Encoding.UTF8.GetString(Bytes.Span);
 
+    /// <summary>Returns a text that is not parsed.</summary>
+    internal static ValueContent OfText(string text) => new(Encoding.UTF8.GetBytes(text), null, null);
+
+    internal static ValueContent OfFields(JsonObject fields) =>
+        new(Encoding.UTF8.GetBytes(fields.ToJsonString()), null, fields);
+
     private static JsonObject? JsonObjectOf(ReadOnlyMemory<byte> value)
     {
         if (value.Span is not [(byte)'{', ..])

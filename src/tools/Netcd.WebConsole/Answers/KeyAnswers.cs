@@ -75,7 +75,8 @@ internal static class KeyAnswers
         var found = new List<string>();
         var sent = Stopwatch.GetTimestamp();
         await foreach (var key in MatchingKeys.FindAsync(
-            reader, (KeySpan.Prefix(prefix), question.Revision), text, question.Has("values"), question.Cancellation))
+            reader, (KeySpan.Prefix(prefix), question.Revision), text, question.Has("values"),
+            question.Source.Objects.Kinds, question.Cancellation))
         {
             found.Add(UrlKey.Of(key.Key));
             if (found.Count > MatchesMax)

@@ -46,21 +46,15 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
     public static async Task PlanAsync(Question question, ClusterSource cluster)
     {
         var plan = new RestoreAnswers(question, cluster);
-        var (source, target) = await plan.OpenAsync();
+        var (source, target) = await OpenAsync(question, cluster);
         await plan.PrepareAsync(source, target);
         await question.SendAsync(plan.Json(), plan.Command(writes: false));
     }
 
     public static async Task WriteAsync(Question question, ClusterSource cluster)
     {
-        if (!cluster.AllowsWrites)
-        {
-            throw new RefusalException(
-                StatusCodes.Status403Forbidden, "forbidden", "the console only reads: start it with --allow-write");
-        }
-
         var plan = new RestoreAnswers(question, cluster);
-        var (source, target) = await plan.OpenAsync();
+        var (source, target) = await OpenAsync(question, cluster);
         var write = await plan.PrepareAsync(source, target);
         if (plan._found == 0 || Convert.ToHexStringLower(plan._digest) != question.Text("plan"))
         {
@@ -69,25 +63,26 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
                 "the result of the dry run has changed, so nothing was written");
         }
 
-        try
-        {
-            await write();
-        }
-        finally
-        {
-            cluster.Answers.Clear();
-        }
-
+        await write();
         var answer = plan.Json();
         (answer["restored"], answer["skipped"]) = (target.Restored, target.Skipped.Count);
         await question.SendAsync(answer, plan.Command(writes: true));
     }
 
-    private async Task<(IStoreReader Source, KeyRestorer Target)> OpenAsync()
+    public static async Task<(IStoreReader Source, KeyRestorer Target)> OpenAsync(
+        Question question, ClusterSource cluster)
     {
         var source = await question.BorrowAsync(isScan: true);
-        return (source, new KeyRestorer((ClusterReader)(IsFromBackup ? await cluster.BorrowAsync(question) : source)));
+        var live = question.Has("backup") ? await cluster.BorrowAsync(question) : source;
+        return (source, new KeyRestorer((ClusterReader)live));
     }
+
+    public static KeySpan SpanOf(Question question) =>
+        question.Bytes("prefix") is { Length: > 0 } prefix ? KeySpan.Prefix(prefix) : KeySpan.Single(question.Key());
+
+    public static IEnumerable<string> Shortened(IReadOnlyList<string> notes) => notes.Count <= NotesMax
+        ? notes
+        : [.. notes.Take(NotesMax / 2), $"({notes.Count - NotesMax} more)", .. notes.TakeLast(NotesMax / 2)];
 
     // Makes the dry run, and returns the write.
     private Task<Func<Task>> PrepareAsync(IStoreReader source, KeyRestorer target) =>
@@ -95,9 +90,7 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
 
     private async Task<Func<Task>> PrepareKeysAsync(IStoreReader source, KeyRestorer target)
     {
-        var span = question.Bytes("prefix") is { Length: > 0 } prefix
-            ? KeySpan.Prefix(prefix)
-            : KeySpan.Single(question.Key());
+        var span = SpanOf(question);
         var state = await source.GetStateAsync(question.Cancellation);
         state = Revision == 0 ? state : state with { Revision = Revision };
         var objects = new DeletedObjects(source, target, () => cluster.Objects.Kinds, cluster.Objects.Encryption, Note);
@@ -195,10 +188,7 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
         ["rows"] = _rows,
         ["hasMore"] = _rows.Count == RowsMax,
         ["found"] = _found,
-        ["notes"] = Question.List(
-            _notes.Count <= NotesMax
-                ? _notes
-                : [.. _notes[..(NotesMax / 2)], $"({_notes.Count - NotesMax} more)", .. _notes[^(NotesMax / 2)..]]),
+        ["notes"] = Question.List(Shortened(_notes)),
         ["plan"] = Convert.ToHexStringLower(_digest),
     };
 

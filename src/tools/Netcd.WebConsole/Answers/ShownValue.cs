@@ -17,15 +17,21 @@ internal sealed class ShownValue
     private readonly ValueContent _content;
     private readonly StoredKey _key;
 
+    // Null if all of the value is hidden.
+    private readonly ValueContent? _shown;
+
     public ShownValue(StoredKey key, Question question)
     {
         (_key, _content) = (key, ValueContent.Read(key.Readable, question.Source.Objects.Kinds));
-        IsSecret = _content.Stored?.Encryption is null && SecretValues.IsSecret(key.Key.Span, _content);
+        IsSecret = SecretValues.HasSecrets(key.Key.Span, _content);
         IsHidden = IsSecret && !question.Has("reveal");
-        Fields = IsHidden ? SecretValues.Mask(key.Key.Span, _content, _content)?.After : _content.Fields;
+        _shown = IsHidden ? SecretValues.Mask(key.Key.Span, _content, _content)?.After : _content;
     }
 
+    /// <summary>Whether it is a secret, or has secret parts.</summary>
     public bool IsSecret { get; }
+
+    public bool IsOfKubernetes => _content.IsOfApiServer || _content.Stored?.Encryption is not null;
 
     public bool IsHidden { get; }
 
@@ -37,7 +43,9 @@ internal sealed class ShownValue
     public string[] Formats =>
     [
         .. Fields is null ? [] : _content.Stored is null ? ["json", "yaml"] : new[] { "yaml", "json" },
-        .. !IsHidden && VisibleText.IsText(_content.Bytes.Span) ? ["text"] : Array.Empty<string>(),
+        .. (IsHidden ? _shown is { Fields: null } : VisibleText.IsText(_content.Bytes.Span))
+            ? ["text"]
+            : Array.Empty<string>(),
         .. IsHidden ? Array.Empty<string>() : ["hex"],
     ];
 
@@ -56,7 +64,7 @@ internal sealed class ShownValue
         _ => null,
     };
 
-    private JsonObject? Fields { get; }
+    private JsonObject? Fields => _shown?.Fields;
 
     /// <summary>Returns the texts of two states of a key, for a comparison. A missing state is empty.</summary>
     public static (string Before, string After) Texts(ShownValue? before, ShownValue? after)
@@ -65,31 +73,20 @@ internal sealed class ShownValue
         after?.FindManagedFields(removes: true);
         if (before is null || after is null || !(before.IsHidden || after.IsHidden))
         {
-            return (before?.Readable() ?? "", after?.Readable() ?? "");
+            return (before is null ? "" : Readable(before._shown), after is null ? "" : Readable(after._shown));
         }
 
         return SecretValues.Mask(after._key.Key.Span, before._content, after._content) is var (old, present)
-            ? (Document(old, "yaml"), Document(present, "yaml"))
+            ? (Readable(old), Readable(present))
             : before._content.Bytes.Span.SequenceEqual(after._content.Bytes.Span) ? ("***\n", "***\n")
             : ("*** (before)\n", "*** (after)\n");
     }
 
     /// <summary>Returns the lines that <c>history</c> prints for a change.</summary>
-    public static IEnumerable<string> Changes(ShownValue? before, ShownValue after)
-    {
-        if (before?.IsHidden != true && !after.IsHidden)
-        {
-            return ValueDifference.Lines(before?._content, after._content);
-        }
-
-        return before is null ? []
-            : SecretValues.Mask(after._key.Key.Span, before._content, after._content) is var (old, present)
-                ? ValueDifference.Lines(Content(old), Content(present))
-                : ["~ (hidden)"];
-
-        static ValueContent Content(JsonObject fields) =>
-            ValueContent.Read(Encoding.UTF8.GetBytes(fields.ToJsonString()));
-    }
+    public static IEnumerable<string> Changes(ShownValue? before, ShownValue after) =>
+        before?.IsHidden == true || after.IsHidden
+            ? SecretValues.Changes(after._key.Key.Span, before?._content, after._content)
+            : ValueDifference.Lines(before?._content, after._content);
 
     /// <summary>
     /// Returns whether an object of Kubernetes has <c>managedFields</c>, and removes them if asked to.
@@ -111,8 +108,8 @@ internal sealed class ShownValue
     public string As(string format) => format switch
     {
         "yaml" or "json" when Fields is not null => Document(Fields, format),
+        "text" when _shown is not null => Encoding.UTF8.GetString(_shown.Bytes.Span),
         _ when IsHidden => "",
-        "text" => Encoding.UTF8.GetString(_content.Bytes.Span),
         _ => Convert.ToBase64String(_content.Bytes.Span),
     };
 
@@ -130,10 +127,10 @@ internal sealed class ShownValue
         }
     }
 
-    private string Readable() => Fields is not null ? Document(Fields, "yaml")
-        : IsHidden ? "***\n"
-        : _content.IsText ? _content.Text()
-        : string.Join('\n', _content.Bytes.ToArray().Chunk(24).Select(static line => Convert.ToHexStringLower(line)));
+    private static string Readable(ValueContent? value) => value is null ? "***\n"
+        : value.Fields is { } fields ? Document(fields, "yaml")
+        : value.IsText ? value.Text()
+        : string.Join('\n', value.Bytes.ToArray().Chunk(24).Select(static line => Convert.ToHexStringLower(line)));
 
     /// <summary>Collects text up to a length, and throws after that.</summary>
     private sealed class BoundedText(int lengthMax) : TextWriter

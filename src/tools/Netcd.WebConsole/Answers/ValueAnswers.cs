@@ -19,13 +19,35 @@ internal static class ValueAnswers
     private const int ContextLines = 3;
 
     public static IEnumerable<ApiRoute> Routes =>
-        [new("value", ValueAsync), new("history", HistoryAsync), new("sides", SidesAsync)];
+        [new("value", ValueAsync), new("history", HistoryAsync), new("sides", SidesAsync), new("stamp", StampAsync)];
 
     public static string? LeaseText(long lease) => lease == 0 ? null : $"{lease:x16}";
 
     public static string? Cut(string? line) => line?.Length > LineLengthMax
         ? $"{line[..LineLengthMax]}… ({line.Length - LineLengthMax} more characters)"
         : line;
+
+    public static JsonObject Sides(ShownValue? before, ShownValue? after)
+    {
+        var texts = ShownValue.Texts(before, after);
+        return new()
+        {
+            ["before"] = before?.Summary,
+            ["after"] = after?.Summary,
+            ["isSecret"] = before?.IsSecret == true || after?.IsSecret == true,
+            ["lines"] = Fold(LinePair.Align(texts.Before, texts.After)),
+        };
+    }
+
+    // An open page asks this again and again, so it reads no value.
+    private static async Task StampAsync(Question question)
+    {
+        var reader = await question.BorrowAsync(isScan: false);
+        var page = await reader.ReadPageAsync(KeySpan.Single(question.Key()), 0, limit: 1, question.Cancellation);
+        await question.SendAsync(
+            new() { ["modRevision"] = page.Keys is [var key] ? key.ModRevision : 0, ["revision"] = page.Revision },
+            command: null);
+    }
 
     private static async Task ValueAsync(Question question)
     {
@@ -112,16 +134,8 @@ internal static class ValueAnswers
         var (name, first, last) = (question.Key(), question.Number("a"), question.Number("b"));
         var reader = await question.OpenAsync();
         var (before, after) = (await ReadAsync(Math.Max(first, 1)), await ReadAsync(last));
-        var texts = ShownValue.Texts(before, after);
-        var pairs = LinePair.Align(texts.Before, texts.After);
         await question.SendAsync(
-            new()
-            {
-                ["before"] = before?.Summary,
-                ["after"] = after?.Summary,
-                ["isSecret"] = before?.IsSecret == true || after?.IsSecret == true,
-                ["lines"] = Fold(pairs),
-            },
+            Sides(before, after),
             before?.IsDecrypted == true || after?.IsDecrypted == true ? null : question.Source.Command(
                 new ShellLine("diff").Argument(name).Flag("--rev", $"{first}..{(last == 0 ? "" : last)}")));
 

@@ -43,7 +43,7 @@ internal sealed class Dispatcher(ConsoleSource source, AccessGuard guard, Action
         {
             guard.Admit(context, wantsData);
             var route = wantsData ? _routes.GetValueOrDefault(path) : null;
-            if (context.Request.Method != (route?.IsWrite == true ? HttpMethods.Post : HttpMethods.Get))
+            if (context.Request.Method != (route?.IsPost == true ? HttpMethods.Post : HttpMethods.Get))
             {
                 throw new RefusalException(StatusCodes.Status405MethodNotAllowed, "invalid", "wrong method");
             }

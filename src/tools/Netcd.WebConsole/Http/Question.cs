@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Reading;
 using Netcd.Live;
@@ -18,6 +19,9 @@ namespace Netcd.WebConsole.Http;
 internal sealed class Question(
     HttpContext context, ConsoleSource source, CancellationToken cancellation, CancellationToken stop) : IDisposable
 {
+    // YAML takes several times the room of the largest usual value, 1.5 MiB.
+    private const int BodyBytesMax = 16 << 20;
+
     private readonly List<string> _warnings = [];
     private readonly Stack<Action> _releases = [];
 
@@ -60,6 +64,23 @@ internal sealed class Question(
     /// <summary>The parameter <c>key</c>, which must be there.</summary>
     public byte[] Key() =>
         Bytes("key") is { Length: > 0 } key ? key : throw RefusalException.Invalid("the key is missing");
+
+    /// <summary>Reads the request's body. The server refuses any body that is not read in this way.</summary>
+    public async Task<byte[]> ReadBodyAsync()
+    {
+        context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = BodyBytesMax;
+        using var body = new MemoryStream();
+        try
+        {
+            await context.Request.Body.CopyToAsync(body, cancellation);
+            return body.ToArray();
+        }
+        catch (BadHttpRequestException problem)
+        {
+            throw new RefusalException(
+                problem.StatusCode, "invalid", $"the request is incomplete, or larger than {BodyBytesMax >> 20} MiB");
+        }
+    }
 
     /// <summary>Returns the store as it is stored. It is this question's until the question ends.</summary>
     /// <param name="isScan">Whether the question may read much. Few of those run at a time.</param>

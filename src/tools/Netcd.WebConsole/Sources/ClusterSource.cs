@@ -27,7 +27,7 @@ public sealed class ClusterSource(
 
     private readonly ConcurrentStack<Lent> _idle = [];
 
-    /// <summary>Whether pages may bring keys back.</summary>
+    /// <summary>Whether pages may write keys.</summary>
     public bool AllowsWrites { get; init; }
 
     /// <summary>The rules of <c>doctor</c> whose warnings count as notes.</summary>
@@ -69,7 +69,12 @@ public sealed class ClusterSource(
         new("clients", question => ClientAnswers.ListAsync(question, this)),
         new("recent", question => LiveAnswers.FollowAsync(question, this)),
         new("restore-plan", question => RestoreAnswers.PlanAsync(question, this)),
-        new("restore", question => RestoreAnswers.WriteAsync(question, this)) { IsWrite = true },
+        Write("restore", question => RestoreAnswers.WriteAsync(question, this)),
+        new("revert-plan", question => RevertAnswers.PlanAsync(question, this)),
+        Write("revert", question => RevertAnswers.WriteAsync(question, this)),
+        new("draft", question => new EditAnswers(question, this).DraftAsync()),
+        new("edit-plan", question => new EditAnswers(question, this).PlanAsync()) { IsPost = true },
+        Write("edit", question => new EditAnswers(question, this).WriteAsync()),
     ];
 
     internal override Task RunAsync(CancellationToken stop) => Clock.RunAsync(this, stop);
@@ -145,6 +150,30 @@ public sealed class ClusterSource(
 
     private static bool IsLoginFailure(EtcdException problem) => problem.Code == StatusCode.Unauthenticated
         || problem.Is(EtcdErrors.AuthFailed) || problem.Is(EtcdErrors.UserEmpty);
+
+    // Every route that changes the cluster is made here.
+    private ApiRoute Write(string name, Func<Question, Task> write)
+    {
+        return new ApiRoute(name, AnswerAsync) { IsPost = true };
+
+        async Task AnswerAsync(Question question)
+        {
+            if (!AllowsWrites)
+            {
+                throw new RefusalException(
+                    StatusCodes.Status403Forbidden, "forbidden", "the console only reads: start it with --allow-write");
+            }
+
+            try
+            {
+                await write(question);
+            }
+            finally
+            {
+                Answers.Clear();
+            }
+        }
+    }
 
     private RefusalException Unanswered(EtcdException problem) => ConnectionTrouble.Of(problem, Options) switch
     {

@@ -40,6 +40,8 @@ public sealed class FileSource(IStoreReader store, IReadOnlyList<string> flags, 
         new("doctor", question => DoctorAnswers.OfMemberAsync(question, this)),
         new("restore-plan", question => question.SendAsync(
             [], RestoreAnswers.Line(question, this).Text() is { } text ? $"etcdctl {text}" : null)),
+        new("revert-plan", question => question.SendAsync(
+            [], RevertAnswers.Line(question, this, question.Revision).Text() is { } text ? $"etcdctl {text}" : null)),
     ];
 
     internal override async Task<IAccessReader> AccessAsync(Question question)

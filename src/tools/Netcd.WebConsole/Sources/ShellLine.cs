@@ -7,7 +7,7 @@ namespace Netcd.WebConsole.Sources;
 
 /// <summary>A command without its program, quoted for a shell. Names from the store stay single words.</summary>
 /// <param name="words">Words of our own.</param>
-internal sealed class ShellLine(string words)
+public sealed class ShellLine(string words)
 {
     private readonly List<string> _flags = [];
     private readonly List<string> _arguments = [];

@@ -61,18 +61,19 @@ internal sealed class RunningConsole : IAsyncDisposable
         await ServeAsync(isBackup ? ClusterSource(allowsWrites: true, files) : files, options: null);
     }
 
-    public async Task<(HttpStatusCode Status, string Body)> SendAsync(string path, HttpMethod? method = null)
+    public async Task<(HttpStatusCode Status, string Body)> SendAsync(string path, HttpMethod? method = null, string? text = null)
     {
         using var request = new HttpRequestMessage(method ?? HttpMethod.Get, new Uri($"{Url.GetLeftPart(UriPartial.Authority)}/api/{path}", new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }));
+        request.Content = text is null ? null : new StringContent(text);
         request.Headers.Authorization = new("Bearer", Token);
         using var response = await Http.SendAsync(request);
         return (response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 
     /// <summary>Returns the last answer, which must be the last line.</summary>
-    public async Task<JsonNode> AskAsync(string path, HttpMethod? method = null)
+    public async Task<JsonNode> AskAsync(string path, HttpMethod? method = null, string? text = null)
     {
-        var (_, body) = await SendAsync(path, method);
+        var (_, body) = await SendAsync(path, method, text);
         return JsonNode.Parse(body.TrimEnd().Split('\n')[^1])!["answer"] ?? throw new InvalidOperationException(body);
     }
 

@@ -20,7 +20,7 @@ internal static class ClusterConsole
     public static Command Create()
     {
         var command = ConsoleCommand.Create(Subject, RunAsync);
-        command.Flags.Bool(WriteFlag, false, "Let the time machine write deleted keys back");
+        command.Flags.Bool(WriteFlag, false, "Let the pages create, edit, delete, revert and bring back keys");
         AcceptFlag.AddTo(command.Flags);
         MetricsFlag.AddTo(command.Flags);
         return command;

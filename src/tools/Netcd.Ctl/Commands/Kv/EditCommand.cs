@@ -3,6 +3,7 @@ using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Commands.Objects;
 using Netcd.Ctl.Session;
+using Netcd.Inspect.Values;
 using Netcd.Kubernetes;
 using Netcd.Proto.Mvcc;
 
@@ -47,7 +48,7 @@ internal static class EditCommand
             var key = Arguments.Key(argument);
             var stored = (await client.Kv.GetAsync(key)).Kvs.FirstOrDefault()
                 ?? throw new ExitException(ExitCodes.Error, "the key does not exist");
-            var value = EditableValue.Read(key.Bytes.Memory, stored.Value.Memory, kinds);
+            var value = Read(stored, kinds);
             using var file = EditedFile.Create(value.Text, value.Extension);
             var text = await file.EditAsync(session.Console);
             if (value.IsSame(text))
@@ -65,6 +66,18 @@ internal static class EditCommand
                 session.Console.WriteErrorLine("warning: the API server has not checked the object");
             }
         });
+    }
+
+    private static EditableValue Read(KeyValue stored, KindTable kinds)
+    {
+        try
+        {
+            return EditableValue.Read(stored.Key.Memory, stored.Value.Memory, kinds);
+        }
+        catch (ObjectFormatException problem)
+        {
+            throw new ExitException(ExitCodes.Error, problem.Message);
+        }
     }
 
     private static ReadOnlyMemory<byte> Encode(EditableValue value, string text, EditedFile file)

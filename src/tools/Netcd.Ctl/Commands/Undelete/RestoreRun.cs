@@ -3,7 +3,6 @@ using Netcd.Commands;
 using Netcd.Commands.Files;
 using Netcd.Commands.Objects;
 using Netcd.Ctl.Session;
-using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Reading;
 using Netcd.Live;
 
@@ -28,7 +27,7 @@ internal static class RestoreRun
 
     /// <summary>A <see cref="RestoreStores"/> for a command with the flags of <see cref="StoreFlags"/>.</summary>
     public static async Task RunAsync(
-        Invocation invocation, Func<IStoreReader, IRestoreTarget, CancellationToken, Task> body)
+        Invocation invocation, Func<IStoreReader, KeyRestorer, CancellationToken, Task> body)
     {
         RequireSourceOfFlags(invocation);
         await using var cluster = await CommandSession.OpenReaderAsync(invocation);

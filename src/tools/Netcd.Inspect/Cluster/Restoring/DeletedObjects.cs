@@ -33,8 +33,8 @@ public sealed class DeletedObjects(
     /// <summary>The number of objects that would harm the cluster if they were written.</summary>
     public int Refused => _plan?.Steps.Count(step => step.Outcome == RestoreOutcome.Refused) ?? 0;
 
-    // Loading the table takes a while, and other values do not need it.
-    private KindTable Kinds => _kinds ??= kinds();
+    /// <summary>Loading the table takes a while, and other values do not need it.</summary>
+    public KindTable Kinds => _kinds ??= kinds();
 
     /// <summary>Takes a key if an API server wrote it.</summary>
     /// <param name="key">The key with its value.</param>
@@ -42,12 +42,25 @@ public sealed class DeletedObjects(
     /// <param name="cancellation">Stops reading.</param>
     public async ValueTask<bool> TryAddAsync(StoredKey key, long revision, CancellationToken cancellation)
     {
+        if (await IdentifyAsync(key, cancellation) is not { } item)
+        {
+            return false;
+        }
+
+        _revisions[item.Key] = revision;
+        _objects.Add(item);
+        return true;
+    }
+
+    /// <summary>Returns the object in a key; null unless an API server wrote it.</summary>
+    public async ValueTask<SavedObject?> IdentifyAsync(StoredKey key, CancellationToken cancellation)
+    {
         var hasMagic = key.Value.Span.StartsWith("k8s\0"u8) || key.Value.Span.StartsWith("k8s:enc:"u8);
         if (!key.Key.Span.StartsWith("/"u8) || !Utf8.IsValid(key.Key.Span)
             || !(hasMagic || key.Value.Span is [0xd9, 0xd9, 0xf7, ..]
                 || (key.Value.Span is [(byte)'{', ..] && key.Value.Span.IndexOf("\"apiVersion\""u8) > 0)))
         {
-            return false;
+            return null;
         }
 
         // A page of values would stay in memory with this one.
@@ -67,13 +80,11 @@ public sealed class DeletedObjects(
                 : hasMagic && !await HasSystemNamespaceAsync($"{prefix}/{names[depth]}", cancellation))
                 && (hasMagic || await IsRegistryAsync(prefix, cancellation)))
             {
-                _revisions[text] = revision;
-                _objects.Add(new SavedObject(key, prefix, place, Kinds));
-                return true;
+                return new SavedObject(key, prefix, place, Kinds);
             }
         }
 
-        return false;
+        return null;
     }
 
     /// <summary>

@@ -79,14 +79,7 @@ public sealed class RestorePlan
 
         Steps = [.. owners.Order.OrderBy(WaveOf)];
         RolloutOrder.Apply(Steps, rollouts);
-        Written.ToList().ForEach(_forms.Encode);
-        await ForEachAsync(resource: null, step => _forms.CheckUnreadAsync(source, step));
-        foreach (var alike in _forms.GroupByForm(Written))
-        {
-            await _live.IfAllowedAsync(async () =>
-                Warnings.AddRange(await _forms.CheckAsync(alike) is { } warning ? [warning] : []));
-        }
-
+        Warnings.AddRange(await _forms.PrepareAsync(source, Written));
         Warnings.AddRange(_live.WasDenied
             ? [$"{Denied} the checks of namespaces, owners, volumes, addresses and encryption are incomplete."]
             : []);

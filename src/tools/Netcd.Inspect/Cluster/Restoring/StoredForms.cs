@@ -24,8 +24,28 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
 
     private bool? _isOtherCluster;
 
+    /// <summary>Makes and checks the values. Returns warnings.</summary>
+    /// <param name="source">The store that the objects are from.</param>
+    /// <param name="written">Gives the steps that are still to be written, each time that it is read.</param>
+    public async Task<List<string>> PrepareAsync(IStoreReader source, IEnumerable<RestoreStep> written)
+    {
+        written.ToList().ForEach(Encode);
+        foreach (var step in written)
+        {
+            await live.IfAllowedAsync(() => CheckUnreadAsync(source, step));
+        }
+
+        List<string> warnings = [];
+        foreach (var alike in GroupByForm(written))
+        {
+            await live.IfAllowedAsync(async () => warnings.AddRange(await CheckAsync(alike) is { } one ? [one] : []));
+        }
+
+        return warnings;
+    }
+
     /// <summary>Encodes an object if it was edited, and encrypts it as the API server would.</summary>
-    public void Encode(RestoreStep step)
+    private void Encode(RestoreStep step)
     {
         var item = step.Item;
         if (item.Problem is not null)
@@ -55,7 +75,7 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
     }
 
     /// <summary>Checks values that are copied without being decrypted. Different keys often have one name.</summary>
-    public async Task CheckUnreadAsync(IStoreReader source, RestoreStep step)
+    private async Task CheckUnreadAsync(IStoreReader source, RestoreStep step)
     {
         var item = step.Item;
         if (item.Problem is null || LabelOf(step.Value) is not { } label)
@@ -77,14 +97,14 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
     }
 
     /// <summary>Groups the steps that <see cref="CheckAsync"/> checks together.</summary>
-    public List<List<RestoreStep>> GroupByForm(IEnumerable<RestoreStep> steps) =>
+    private List<List<RestoreStep>> GroupByForm(IEnumerable<RestoreStep> steps) =>
     [
         .. steps.GroupBy(step => (step.Item.Prefix, step.Item.Resource, LabelOf(step.Value), step.Item.Problem is null))
             .Select(group => group.ToList()),
     ];
 
     /// <summary>Compares the encryption of values with that of the live objects. Returns a warning or null.</summary>
-    public async Task<string?> CheckAsync(List<RestoreStep> steps)
+    private async Task<string?> CheckAsync(List<RestoreStep> steps)
     {
         var (item, label) = (steps[0].Item, LabelOf(steps[0].Value));
         var (isSeen, other) = await FindAsync(item, label);

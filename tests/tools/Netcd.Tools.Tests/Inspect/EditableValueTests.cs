@@ -1,10 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Netcd.CommandLine;
-using Netcd.Ctl.Commands.Kv;
+using Netcd.Inspect.Values;
 using Netcd.Kubernetes;
 
-namespace Netcd.Ctl.Tests.Commands.Kv;
+namespace Netcd.Inspect.Tests;
 
 public sealed class EditableValueTests
 {
@@ -62,7 +61,7 @@ public sealed class EditableValueTests
 
     [Fact]
     public void Protobuf_that_yaml_would_change_is_refused() =>
-        Assert.Throws<ExitException>(() => Protobuf("{apiVersion: v1, kind: ConfigMap, data: {'<<': a}}", KindTable.BuiltIn));
+        Assert.Throws<ObjectFormatException>(() => Protobuf("{apiVersion: v1, kind: ConfigMap, data: {'<<': a}}", KindTable.BuiltIn));
 
     [Fact]
     public void Added_kinds_can_be_edited()

@@ -3,15 +3,12 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using Netcd.Base;
-using Netcd.CommandLine;
-using Netcd.Commands.Output;
-using Netcd.Inspect.Values;
 using Netcd.Kubernetes;
 
-namespace Netcd.Ctl.Commands.Kv;
+namespace Netcd.Inspect.Values;
 
 /// <summary>A value as text for an editor: an object of Kubernetes as YAML, any other text as it is.</summary>
-internal sealed class EditableValue
+public sealed class EditableValue
 {
     private const string Warning =
         "# The API server does not check what you change here, and it may show the old object for a while.\n";
@@ -36,7 +33,7 @@ internal sealed class EditableValue
 
     public string Extension => _isYaml ? ".yaml" : IsObject ? ".json" : ".txt";
 
-    /// <exception cref="ExitException">The value has no text form.</exception>
+    /// <exception cref="ObjectFormatException">The value has no text form.</exception>
     public static EditableValue Read(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, KindTable kinds)
     {
         var content = ValueContent.Read(value, kinds);
@@ -57,12 +54,14 @@ internal sealed class EditableValue
         text == Text || (!_isYaml && BytesOf(text).AsSpan().SequenceEqual(_content.Bytes.Span));
 
     /// <summary>The bytes to store for an edited text, in the encoding that the value has now.</summary>
+    /// <param name="text">The edited text.</param>
+    /// <param name="isExact">Whether a new line end after the last line is the user's, and not the editor's.</param>
     /// <exception cref="ObjectFormatException">The text is not a valid object.</exception>
-    public ReadOnlyMemory<byte> Encode(string text)
+    public ReadOnlyMemory<byte> Encode(string text, bool isExact = false)
     {
         if (_content.Stored is not { } stored)
         {
-            return BytesOf(text);
+            return isExact ? Encoding.UTF8.GetBytes(text) : BytesOf(text);
         }
 
         var edited = _isYaml
@@ -91,7 +90,7 @@ internal sealed class EditableValue
         ReadOnlyMemory<byte> key, ValueContent content, JsonObject fields, KindTable kinds)
     {
         var yaml = new EditableValue(
-            content, kinds, $"# {VisibleText.Of(key.Span)}\n{Warning}{ReadableYaml.Of(fields)}", isYaml: true);
+            content, kinds, $"# {VisibleText.Of(key.Span)}\n{Warning}{YamlText.Document(fields)}", isYaml: true);
         if (yaml.ConvertsBack())
         {
             return yaml;
@@ -130,6 +129,6 @@ internal sealed class EditableValue
         return Encoding.UTF8.GetBytes(hasGainedEnd ? text[..^1] : text);
     }
 
-    private static ExitException Refusal(string reason) =>
-        new(ExitCodes.Error, $"cannot edit the key: {VisibleText.Of(reason)}");
+    private static ObjectFormatException Refusal(string reason) =>
+        new($"cannot edit the key: {VisibleText.Of(reason)}");
 }

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Netcd.Kubernetes;
 
-namespace Netcd.Ctl.Commands.Kv;
+namespace Netcd.Inspect.Values;
 
 /// <summary>Checks an edit of a custom resource, whose schema the table of kinds does not have.</summary>
 internal static class CustomFields

@@ -1,0 +1,187 @@
+using System.Text.Json.Nodes;
+using Netcd.Client;
+using Netcd.Ctl.Tests.Support;
+using Netcd.Inspect.Cluster.Objects;
+using Netcd.Kubernetes;
+using Netcd.Testing;
+using Netcd.TestKit;
+
+namespace Netcd.Ctl.Tests.Commands;
+
+/// <summary>With a member in process, whose transactions take fewer keys than usual.</summary>
+public sealed class RevertCommandTests : IAsyncLifetime
+{
+    private EtcdTestCluster _cluster = null!; // InitializeAsync sets it.
+
+    private KvClient Kv => _cluster.Client.Kv;
+
+    public async Task InitializeAsync() =>
+        _cluster = await EtcdTestCluster.StartAsync(new EtcdTestClusterOptions { Flags = ["--max-txn-ops=2"] });
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task The_printed_command_writes_only_keys_that_are_as_they_were_shown()
+    {
+        var good = await PutAllAsync("good", "a", "b", "c", "d", "e", "f", "same", "untouched");
+        await PutAllAsync("bad", "a", "b", "c", "d", "new", "same");
+        await PutAllAsync("good", "same");
+        await Kv.DeleteAsync("/e");
+        var shown = (await Kv.DeleteAsync("/f")).Header.Revision;
+
+        var dry = await RunAsync("revert", "--prefix", "/", $"--rev={good}");
+        Assert.Equal((0, shown), (dry.Code, (await Kv.GetAsync("/a")).Header.Revision));
+        Assert.StartsWith("revert /a\n    - bad\n    + good\nrevert /b\n", dry.Output, StringComparison.Ordinal);
+        Assert.Contains($"restore /f\n    + good\nkeep 1 key that did not exist at revision {good}, such as /new", dry.Output, StringComparison.Ordinal);
+
+        await PutAllAsync("theirs", "b", "f", "untouched");
+        await Kv.DeleteAsync("/c");
+        var result = await PasteAsync(dry.Output);
+        Assert.Equal("/a=good /b=theirs /d=good /e=good /f=theirs /new=bad /same=good /untouched=theirs", await KeysAsync());
+        Assert.Equal(1, result.Code);
+        Assert.Contains("reverted 3 of 6 keys", result.Output, StringComparison.Ordinal);
+        Assert.Equal(["/b", "/c", "/f"], result.Error.Split('\n').Where(line => line.Contains("has changed since", StringComparison.Ordinal)).Select(line => line[..2]));
+
+        await PutAllAsync("later", "a");
+        Assert.Contains("reverted 0 of 6 keys", (await PasteAsync(dry.Output)).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task New_keys_are_deleted_only_on_request_and_a_revert_can_be_reverted()
+    {
+        var good = await PutAllAsync("good", "a");
+        var bad = await PutAllAsync("bad", "a", "new");
+        Assert.Contains("No key would be written.", (await RunAsync("revert", "/new", $"--rev={good}", "--yes")).Output, StringComparison.Ordinal);
+        var result = await RunAsync("revert", "--prefix", "/", $"--rev={good}", "--delete-new", "--yes");
+        Assert.EndsWith($"delete /new\n    - 3 B\nreverted 2 of 2 keys; the state before is at revision {bad}\n", result.Output, StringComparison.Ordinal);
+        Assert.Equal("/a=good", await KeysAsync());
+        Assert.Equal($"No key differs from revision {good}.\n", (await RunAsync("revert", "/a", $"--rev={good}")).Output);
+        await RunAsync("revert", "--prefix", "/", $"--rev={bad}", "--yes");
+        Assert.Equal("/a=bad /new=bad", await KeysAsync());
+    }
+
+    [Fact]
+    public async Task A_key_with_a_lease_is_reverted_only_alone_and_keeps_its_lease()
+    {
+        var lease = (await _cluster.Client.Leases.GrantAsync(3600)).ID;
+        var good = await PutAllAsync("first", "leader");
+        await Kv.PutAsync("/leader", "second", new PutOptions { Lease = lease });
+        Assert.StartsWith("keep /leader (it has or had a lease", (await RunAsync("revert", "--prefix", "/", $"--rev={good}", "--yes")).Output, StringComparison.Ordinal);
+        Assert.Equal("/leader=second", await KeysAsync());
+        await RunAsync("revert", "/leader", $"--rev={good}", "--yes");
+        Assert.Equal(("/leader=first", lease), (await KeysAsync(), (await Kv.GetAsync("/leader")).Kvs[0].Lease));
+    }
+
+    [Fact]
+    public async Task A_compacted_value_comes_from_a_backup_as_it_was_shown_although_that_grows()
+    {
+        using var directory = new TemporaryDirectory();
+        var good = await PutAllAsync("good", "a");
+        string[] record = ["backup", "run", "--once", $"--to={directory.File("backup")}"];
+        Assert.Equal(0, (await RunAsync(record)).Code);
+        await Kv.CompactAsync(await PutAllAsync("bad", "a"));
+        Assert.Contains($"revision {good} has been compacted", (await RunAsync("revert", "/a", $"--rev={good}")).Error, StringComparison.Ordinal);
+
+        var dry = await RunAsync("revert", "/a", $"--from={directory.File("backup")}");
+        Assert.Equal(0, (await RunAsync(record)).Code);
+        var result = await PasteAsync(dry.Output);
+        Assert.Equal((0, "", "/a=good"), (result.Code, result.Error, await KeysAsync()));
+
+        await Kv.CompactAsync(await PutAllAsync("later", "a"));
+        Assert.Contains("which was shown, has been compacted", (await PasteAsync(dry.Output)).Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("/a", "needs --rev or --from")]
+    [InlineData("/a --rev=0", "--rev must be a revision")]
+    [InlineData("/a --rev=99", "the cluster has no revision 99")]
+    [InlineData("/a --rev=1 --shown-at=99", "so the difference was not shown for it")]
+    [InlineData("--rev=1", "needs one key")]
+    public async Task Bad_arguments_write_nothing(string line, string problem)
+    {
+        await PutAllAsync("v", "a");
+        var result = await RunAsync(["revert", .. line.Split(' '), "--delete-new", "--yes"]);
+        Assert.Contains(problem, result.Error, StringComparison.Ordinal);
+        Assert.Equal((true, "/a=v"), (result.Code != 0, await KeysAsync()));
+    }
+
+    [Fact]
+    public async Task Secrets_are_shown_only_on_request()
+    {
+        var good = await PutAllAsync("""{"host":"a","password":"old-word"}""", "db");
+        await PutAllAsync("""{"host":"b","password":"new-word"}""", "db");
+        Assert.StartsWith(
+            "revert /db\n    ~ host: \"b\" -> \"a\"\n    ~ password: \"*** (before)\" -> \"*** (after)\"\n",
+            (await RunAsync("revert", "/db", $"--rev={good}")).Output, StringComparison.Ordinal);
+        Assert.Contains("old-word", (await RunAsync("revert", "/db", $"--rev={good}", "--show-secrets")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_object_keeps_its_status_and_gets_a_new_generation()
+    {
+        const string Key = "/registry/deployments/shop/web";
+        Task<long> WriteAsync(int generation, int replicas, int ready) => PutAsync(
+            Key, $"{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web, namespace: shop, uid: u, generation: {generation}}}, spec: {{replicas: {replicas}}}, status: {{readyReplicas: {ready}}}}}");
+        var good = await WriteAsync(1, 3, 3);
+        await WriteAsync(2, 1, 1);
+        Assert.Equal(0, (await RunAsync("revert", Key, $"--rev={good}", "--yes")).Code);
+        var stored = new ObjectPart(ObjectReader.Read((await Kv.GetAsync(Key)).Kvs[0].Value.Memory, KindTable.BuiltIn)!.Content);
+        Assert.Equal((3, 3, 1), (stored["metadata"]["generation"].Number, stored["spec"]["replicas"].Number, stored["status"]["readyReplicas"].Number));
+        Assert.Contains("only its status", (await RunAsync("revert", Key, $"--rev={good}", "--yes", "--all")).Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("configmaps", "ConfigMap", "uid: u}", "uid: v}", "it was deleted and created again")]
+    [InlineData("configmaps", "ConfigMap", "uid: u}", "uid: u, deletionTimestamp: '2026-01-01T00:00:00Z'}", "it is being deleted")]
+    [InlineData("configmaps", "ConfigMap", "uid: u, ownerReferences: [{apiVersion: v1, kind: Pod, name: p, uid: o}]}", "uid: u}", "it has lost an owner")]
+    [InlineData("persistentvolumeclaims", "PersistentVolumeClaim", "uid: u}", "uid: u}, spec: {volumeName: v}", "spec.volumeName would change")]
+    [InlineData("pods", "Pod", "uid: u}", "uid: u}, spec: {nodeName: one}", "spec.nodeName would change")]
+    [InlineData("services/specs", "Service", "uid: u}, spec: {ports: [{nodePort: 30001}]}", "uid: u}, spec: {ports: [{nodePort: 30002}]}", "nodePort would change")]
+    public async Task A_revert_that_may_harm_Kubernetes_needs_all(string folder, string kind, string before, string after, string reason)
+    {
+        var (key, start) = ($"/registry/{folder}/shop/x", $"{{apiVersion: v1, kind: {kind}, metadata: {{name: x, namespace: shop, ");
+        var good = await PutAsync(key, $"{start}{before}}}");
+        var bad = await PutAsync(key, $"{start}{after}}}");
+        var result = await RunAsync("revert", key, $"--rev={good}", "--yes");
+        Assert.Contains(reason, result.Output, StringComparison.Ordinal);
+        Assert.Equal((1, bad), (result.Code, (await Kv.GetAsync(key)).Kvs[0].ModRevision));
+        Assert.Contains("reverted 1 of 1 key", (await RunAsync("revert", key, $"--rev={good}", "--yes", "--all")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_object_that_was_overwritten_with_text_gets_its_bytes_back_but_a_new_one_is_left_to_kubectl()
+    {
+        const string Key = "/registry/configmaps/shop/x";
+        var good = await PutAsync(Key, "{apiVersion: v1, kind: ConfigMap, metadata: {name: x, namespace: shop, uid: u}}");
+        var bytes = (await Kv.GetAsync(Key)).Kvs[0].Value;
+        await Kv.PutAsync(Key, "oops");
+        await PutAsync($"{Key}2", "{apiVersion: v1, kind: ConfigMap, metadata: {name: x2, namespace: shop, uid: v}}");
+        var result = await RunAsync("revert", "--prefix", "/registry/", $"--rev={good}", "--delete-new", "--yes");
+        Assert.Contains($"refuse {Key}2 (delete it with kubectl", result.Output, StringComparison.Ordinal);
+        Assert.Equal((bytes, 1), ((await Kv.GetAsync(Key)).Kvs[0].Value, (await Kv.GetAsync($"{Key}2")).Count));
+    }
+
+    private async Task<long> PutAllAsync(string value, params string[] names)
+    {
+        var revision = 0L;
+        foreach (var name in names)
+        {
+            revision = (await Kv.PutAsync($"/{name}", value)).Header.Revision;
+        }
+
+        return revision;
+    }
+
+    private async Task<long> PutAsync(string key, string yaml) => (await Kv.PutAsync(
+        key, ObjectWriter.Write((JsonObject)YamlText.Read(yaml)!, ValueEncoding.Protobuf, KindTable.BuiltIn))).Header.Revision;
+
+    private async Task<string> KeysAsync() => string.Join(
+        ' ', (await Kv.GetAsync("/", new() { IsPrefix = true })).Kvs.Select(pair => $"{pair.Key.ToStringUtf8()}={pair.Value.ToStringUtf8()}"));
+
+    // These lines have no quotes. RevertTests of the conformance tests gives one with quotes to a shell.
+    private static Task<(int Code, string Output, string Error)> PasteAsync(string output) =>
+        CtlProcess.RunAsync("", [.. output.TrimEnd().Split('\n')[^1].Trim().Split(' ')[1..], "--command-timeout=60s"]);
+
+    private Task<(int Code, string Output, string Error)> RunAsync(params string[] arguments) =>
+        CtlProcess.RunAsync("", [.. arguments, $"--endpoints={_cluster.Endpoints[0]}", "--command-timeout=60s"]);
+}
