@@ -220,8 +220,8 @@ internal static partial class DaemonLog
     [LoggerMessage(94, LogLevel.Error, "in quarantine; the client ports serve only health and metrics {Damage}")]
     public static partial void InQuarantine(ILogger logger, string damage);
 
-    [LoggerMessage(97, LogLevel.Information, "loaded key limits {Path} {Rules}")]
-    public static partial void KeyLimitsLoaded(ILogger logger, string path, int rules);
+    [LoggerMessage(EventId = 97, Message = "loaded key limits {Path} {Rules}")]
+    public static partial void KeyLimitsLoaded(ILogger logger, LogLevel level, string path, int rules);
 
     [LoggerMessage(
         96,

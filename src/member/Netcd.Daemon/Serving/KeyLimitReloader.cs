@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
+using Netcd.Disk;
 using Netcd.Server.KeyLimits;
 
 namespace Netcd.Daemon.Serving;
@@ -27,7 +28,7 @@ internal sealed class KeyLimitReloader : IDisposable
         _handled = _previous = Read();
         Source = new KeyLimitSource(Parse(_handled, out var problem)
             ?? throw new StartException($"cannot use --key-limits={GoText.Quote(path)}: {problem}"));
-        DaemonLog.KeyLimitsLoaded(logger, path, Source.Rules.All.Count);
+        LogLoaded();
         _timer = time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(Interval, Timeout.InfiniteTimeSpan);
     }
@@ -50,6 +51,10 @@ internal sealed class KeyLimitReloader : IDisposable
         }
     }
 
+    // A script that fails may leave an empty file.
+    private void LogLoaded() => DaemonLog.KeyLimitsLoaded(
+        _logger, Source.Rules.All.Count > 0 ? LogLevel.Information : LogLevel.Warning, _path, Source.Rules.All.Count);
+
     // The next look is timed after this one, so a disk that hangs holds only one thread.
     private void Look()
     {
@@ -60,7 +65,7 @@ internal sealed class KeyLimitReloader : IDisposable
             if (Parse(reading, out var problem) is { } rules)
             {
                 (Source.Rules, Source.IsFileBad) = (rules, false);
-                DaemonLog.KeyLimitsLoaded(_logger, _path, rules.All.Count);
+                LogLoaded();
             }
             else
             {
@@ -77,15 +82,15 @@ internal sealed class KeyLimitReloader : IDisposable
     {
         try
         {
-            using var file = new FileStream(
-                _path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
-            if (!file.CanSeek)
+            if (SpecialFile.Is(_path) || Directory.Exists(_path))
             {
                 return new Reading([], "it must be a regular file, because it is read again and again");
             }
 
-            var bytes = new byte[Math.Min(file.Length, KeyLimitFile.BytesMax) + 1];
-            return new Reading(bytes[..file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false)], "");
+            // The framework would fail while an editor holds a lock on the file.
+            using var file = RealDisk.Instance.Open(_path, DiskOpenMode.Read);
+            var bytes = new byte[Math.Min(file.Length, KeyLimitFile.BytesMax + 1)];
+            return new Reading(bytes[..file.Read(0, bytes)], "");
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)
         {

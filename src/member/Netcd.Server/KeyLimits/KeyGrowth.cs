@@ -6,10 +6,14 @@ using Netcd.Store.Ranges;
 
 namespace Netcd.Server.KeyLimits;
 
-/// <summary>How many keys a request would add to a limited prefix: those it creates, minus those it deletes.</summary>
-public sealed record KeyGrowth(PrefixCount Before, long Added)
+/// <summary>What a request would do to the number of keys under a limited prefix.</summary>
+public sealed record KeyGrowth(PrefixCount Before, long Created, long Deleted)
 {
-    /// <summary>Returns the prefixes that would grow at the current revision, and whose rule refuses.</summary>
+    public long Added => Created - Deleted;
+
+    internal bool IsExcess => Added > Math.Max(0, Before.Rule.KeysMax - Before.Keys);
+
+    /// <summary>Returns the prefixes that would get new keys at the current revision, and whose rule refuses.</summary>
     internal static List<KeyGrowth> Of(
         MvccStore store, KeyLimitRules rules, InternalRequestKind kind, ReadOnlySpan<byte> message)
     {
@@ -46,11 +50,8 @@ public sealed record KeyGrowth(PrefixCount Before, long Added)
         foreach (var (prefix, (rule, keys)) in created)
         {
             var end = PrefixPattern.EndOf(prefix);
-            var added = keys - writes.DeletedIn(prefix, end).Sum(range => Count(view, range.Key, range.End));
-            if (added > 0)
-            {
-                growths.Add(new KeyGrowth(new PrefixCount(rule, prefix, Count(view, prefix, end)), added));
-            }
+            var deleted = writes.DeletedIn(prefix, end).Sum(range => Count(view, range.Key, range.End));
+            growths.Add(new KeyGrowth(new PrefixCount(rule, prefix, Count(view, prefix, end)), keys, deleted));
         }
 
         return growths;

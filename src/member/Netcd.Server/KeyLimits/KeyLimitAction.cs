@@ -5,6 +5,6 @@ public enum KeyLimitAction
     Refuse,
     Warn,
 
-    /// <summary>Exempts the prefix from a pattern.</summary>
+    /// <summary>Exempts the keys under the prefix from other rules.</summary>
     None,
 }

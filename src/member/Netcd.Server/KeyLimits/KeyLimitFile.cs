@@ -71,6 +71,11 @@ public static class KeyLimitFile
                 throw new FormatException("the quoted prefix is not valid");
             }
 
+            if (line[..quoted].Contains('\ufffd'))
+            {
+                throw new FormatException("the prefix is not UTF-8; write other bytes as \\xNN");
+            }
+
             line = line[quoted..];
             return bytes;
         }

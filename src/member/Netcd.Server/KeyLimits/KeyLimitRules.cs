@@ -10,10 +10,12 @@ public sealed class KeyLimitRules
 
     // Of two rules that match the same prefix, the earlier one here applies.
     private readonly KeyLimit[] _ranked;
+    private readonly bool _hasExemptions;
 
     internal KeyLimitRules(IReadOnlyList<KeyLimit> rules)
     {
         (All, _ranked) = (rules, [.. rules.OrderBy(static rule => rule.Pattern.Wildcards.Count)]);
+        _hasExemptions = rules.Any(static rule => rule.Action == KeyLimitAction.None);
         foreach (var (rank, rule) in _ranked.Index())
         {
             var node = _root;
@@ -49,7 +51,9 @@ public sealed class KeyLimitRules
 
     /// <summary>Does the same without allocating. Returns their number, or more than fit.</summary>
     internal int Match(ReadOnlySpan<byte> key, Span<(int Length, int Rank)> matches) =>
-        Match(_root, key, 0, matches, 0);
+        Match(_root, key, 0, matches, 0) is var count && _hasExemptions && count <= matches.Length
+            ? Exempt(matches[..count])
+            : count;
 
     private static int Match(Node? node, ReadOnlySpan<byte> key, int position, Span<(int, int)> matches, int count)
     {
@@ -90,6 +94,26 @@ public sealed class KeyLimitRules
         }
 
         return count + 1;
+    }
+
+    // Under a prefix with "none", only the rules apply that spell out that prefix. Returns how many matches are left.
+    private int Exempt(Span<(int Length, int Rank)> matches)
+    {
+        var (exempt, kept) = (-1, 0);
+        foreach (var (length, rank) in matches)
+        {
+            exempt = _ranked[rank].Action == KeyLimitAction.None ? Math.Max(exempt, length) : exempt;
+        }
+
+        foreach (var match in matches)
+        {
+            if (exempt < 0 || (match.Length > exempt && _ranked[match.Rank].Pattern.Literals[0].Length >= exempt))
+            {
+                matches[kept++] = match;
+            }
+        }
+
+        return kept;
     }
 
     private sealed class Node

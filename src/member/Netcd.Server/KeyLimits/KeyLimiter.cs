@@ -64,26 +64,45 @@ public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
     /// <param name="doubts"><see cref="Doubts"/> before the read index.</param>
     public KeyLimitVerdict Decide(InternalRequestKind kind, ReadOnlySpan<byte> message, long doubts)
     {
-        var growths = KeyGrowth.Of(store, source.Rules, kind, message);
-        if (growths.Find(static one => one.Added > one.Before.Rule.KeysMax - one.Before.Keys) is { } excess)
+        var rules = source.Rules;
+        var growths = KeyGrowth.Of(store, rules, kind, message);
+        if (growths.Find(static one => one.IsExcess) is { } excess)
         {
             return new KeyLimitVerdict { Excess = excess };
         }
 
-        var reservation = new KeyReservation(Accounts);
-        foreach (var (before, added) in growths)
+        var (reservation, fits, needsDeletions) = (new KeyReservation(Accounts), true, false);
+        foreach (var (before, created, _) in growths)
         {
             Accounts.Settle(before.Prefix.ToArray(), doubts);
-            var (account, reserved) = Accounts.Reserve(before.Rule, before.Prefix.Span, added);
-            reservation.Add(account, added);
-            if (reserved + Accounts.Unsorted.Reserved + account.Count(store) > before.Rule.KeysMax)
+            var (account, reserved) = Accounts.Reserve(before.Rule, before.Prefix.Span, created);
+            reservation.Add(account, created);
+            reserved += Accounts.Unsorted.Reserved;
+            if (reserved + account.Count(store) > before.Rule.KeysMax)
             {
-                reservation.Release();
-                return new KeyLimitVerdict { MustWait = true };
+                // Two requests may delete the same key. So one that needs that room goes alone.
+                (fits, needsDeletions) = (fits && reserved == created, true);
             }
         }
 
-        return new KeyLimitVerdict { Reservation = reservation };
+        try
+        {
+            // Another one may have been applied just before the reservation.
+            fits = fits && (!needsDeletions || AreWithin(KeyGrowth.Of(store, rules, kind, message), growths));
+        }
+        catch
+        {
+            reservation.Release();
+            throw;
+        }
+
+        if (fits)
+        {
+            return new KeyLimitVerdict { Reservation = reservation };
+        }
+
+        reservation.Release();
+        return new KeyLimitVerdict { MustWait = true };
     }
 
     /// <summary>Returns the fullest prefixes of each rule, and notes the least room of any. May take long.</summary>
@@ -105,6 +124,11 @@ public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
     /// <summary>Whether <see cref="Decide"/> takes little time, whatever the store holds.</summary>
     public static bool IsBrief(InternalRequestKind kind, ReadOnlySpan<byte> message) =>
         kind != InternalRequestKind.Txn || Apply.LightEntries.IsLight(TxnRequestView.Parse(message), false);
+
+    private static bool AreWithin(List<KeyGrowth> now, List<KeyGrowth> reserved) =>
+        now.Count == reserved.Count && now.Zip(reserved).All(static pair => !pair.First.IsExcess
+            && pair.First.Created == pair.Second.Created
+            && pair.First.Before.Prefix.Span.SequenceEqual(pair.Second.Before.Prefix.Span));
 
     private static long CountPuts(RepeatedMessages operations)
     {

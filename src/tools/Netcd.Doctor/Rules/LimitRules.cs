@@ -14,6 +14,9 @@ internal static class LimitRules
     private const double KeysPerSecondMax = 10;
     private const double QuotaShareMax = 0.5;
 
+    // A limit for all of Kubernetes does not protect the other kinds.
+    private const string Registry = "/registry/";
+
     // Events expire, and are most keys of many healthy clusters.
     private const string Events = "/registry/events/";
 
@@ -98,7 +101,8 @@ internal static class LimitRules
         }
 
         if (cluster.Observations.LargestKind is not { } kind
-            || Counts(cluster).Any(one => one.Prefix == kind.Prefix && one.Rule.Refuses))
+            || Counts(cluster).Any(one => one.Rule.Refuses && one.Prefix.Length > Registry.Length
+                && kind.Prefix.StartsWith(one.Prefix, StringComparison.Ordinal)))
         {
             yield break;
         }
@@ -115,7 +119,7 @@ internal static class LimitRules
         yield return new Finding(
             "runaway-kind",
             grows || isFull ? Severity.Warning : Severity.Note,
-            $"Most objects of Kubernetes are under {kind.Prefix}, which has no key limit.")
+            $"Most objects of Kubernetes are under {kind.Prefix}, which has no key limit of its own.")
         {
             Evidence =
             [
@@ -127,8 +131,8 @@ internal static class LimitRules
             [
                 Inspect(cluster, kind.Prefix),
                 new($"If they are not meant to be that many, stop their controller, and put the line \"{line}\" into "
-                    + "the file of --key-limits of every member, in place of any line with that prefix. Only netcd "
-                    + "has that flag."),
+                    + "the file of --key-limits of every member, in place of any line with that prefix. New objects "
+                    + "of this kind are then refused almost at once. Only netcd has that flag."),
             ],
         };
     }

@@ -123,6 +123,20 @@ public sealed class KeyLimitTests
     }
 
     [Fact]
+    public async Task Transactions_that_delete_the_same_key_share_the_room_that_it_leaves()
+    {
+        using var api = await StartFullAsync();
+        var calls = Enumerable.Range(10, 50).Select(number => api.KvAsync("Txn", new TxnRequest { Success = { Delete("/a/1"), Put($"/a/{number}") } })).ToList();
+        await Eventually.TrueAsync(() =>
+        {
+            api.Time.Advance(TimeSpan.FromMilliseconds(1));
+            return calls.TrueForAll(call => call.IsCompleted);
+        });
+
+        Assert.Equal((49, 2), ((await Task.WhenAll(calls)).Count(result => result.Status.Code == StatusCode.ResourceExhausted), api.Member.Store.KeyCount));
+    }
+
+    [Fact]
     public async Task A_transaction_with_more_puts_than_the_quick_check_takes_is_counted_too()
     {
         using var api = await StartAsync(Source("/a/ 2000"));

@@ -37,9 +37,20 @@ public sealed class KeyLimitReloaderTests
         Assert.Equal((50000, false), After(2, "/a/ 50000"));
     }
 
+    [Fact]
+    public void A_file_is_read_while_an_editor_has_locked_it()
+    {
+        using var directory = new TemporaryDirectory();
+        File.WriteAllText(directory.File("limits"), "/a/ 1");
+        using var locked = new FileStream(directory.File("limits"), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+        using var reloader = new KeyLimitReloader(directory.File("limits"), new ManualTime(), NullLogger.Instance);
+        Assert.Single(reloader.Source.Rules.All);
+    }
+
     [Theory]
     [InlineData("missing", "no such file or directory")]
-    [InlineData("", "is a directory")]
+    [InlineData("", "it is read again and again")]
+    [InlineData("/dev/zero", "it is read again and again")]
     [InlineData("bad", "line 1: expected PREFIX KEYS, PREFIX KEYS warn, or PREFIX none")]
     [InlineData("large", "the file is larger than 256 KiB")]
     public void A_file_that_cannot_be_used_stops_the_start(string name, string problem)

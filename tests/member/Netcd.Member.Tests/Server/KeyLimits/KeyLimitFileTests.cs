@@ -9,10 +9,12 @@ public sealed class KeyLimitFileTests
         # Kubernetes
         /registry/*/          1
         /registry/{kind}/     2
+        /registry/*/kube-system/ none
         /registry/{kind}/*/   3 warn
         /registry/events/     4   # they are many
         /registry/leases/     none
         /registry/            5
+        /registry/leases/shop/ 8
         job-                  6
         "a b\x00"             7
         """;
@@ -20,7 +22,9 @@ public sealed class KeyLimitFileTests
     [Theory]
     [InlineData("/registry/pods/shop/web", "/registry/=5 /registry/pods/=1 /registry/pods/shop/=3")]
     [InlineData("/registry/events/shop/e", "/registry/=5 /registry/events/=4 /registry/events/shop/=3")]
-    [InlineData("/registry/leases/l", "/registry/=5 /registry/leases/=0")]
+    [InlineData("/registry/leases/nodes/l", "")]
+    [InlineData("/registry/leases/shop/l", "/registry/leases/shop/=8")]
+    [InlineData("/registry/pods/kube-system/p", "")]
     [InlineData("/registry/a.io/reports/r", "/registry/=5 /registry/a.io/=1 /registry/a.io/reports/=2")]
     [InlineData("/registry/services/specs/s", "/registry/=5 /registry/services/=1 /registry/services/specs/=2")]
     [InlineData("/registry/a.io/r", "/registry/=5 /registry/a.io/=1")]
@@ -51,6 +55,7 @@ public sealed class KeyLimitFileTests
     [InlineData("\u200b/a/ 5", "line 2: put a prefix with the character U+200B in double quotes")]
     [InlineData("\"/a/ 5", "line 2: the quoted prefix is not valid")]
     [InlineData("\"/a/\": 5", "line 2: the quoted prefix is not valid")]
+    [InlineData("\"/caf\ufffd/\" 5", "line 2: the prefix is not UTF-8")]
     [InlineData("/a/* 5", "line 2: the prefix ends with a wildcard")]
     [InlineData("/a*/ 5", "line 2: the only wildcards are")]
     [InlineData("/{kinds}/ 5", "line 2: the only wildcards are")]
