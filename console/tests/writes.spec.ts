@@ -66,6 +66,10 @@ test("of two people who edit one key, the second gets a conflict", async ({ tab,
   await other.isAccessible();
   expect(await valueOf(cluster, "/shared/key")).toBe("first\n");
 
+  await other.link("History").click();
+  await other.shows("+ first");
+  await other.link("Edit").click();
+  await other.button("Show the difference").click();
   await other.button("Compare with the present value").click();
   await other.shows("first", "second");
   await other.button("Save").click();

@@ -20,6 +20,9 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
 
     public IStoreReader Reader => cluster;
 
+    /// <summary>What follows "run the command again" in an error.</summary>
+    public string Again { get; set; } = "";
+
     public long Restored { get; private set; }
 
     public IReadOnlyList<ReadOnlyMemory<byte>> Skipped => _skipped;
@@ -108,7 +111,7 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
             throw new StoreReadException(
                 $"{VisibleText.Of(keys[0].Key.Span)} is too large: {problem.Message}; restored {Restored} keys before "
                 + "it. Raise --max-request-bytes of both etcdctl and the server above its "
-                + $"{keys[0].Value.Length} bytes, and run the command again");
+                + $"{keys[0].Value.Length} bytes, and run the command again{Again}");
         }
         catch (EtcdException problem)
         {
@@ -117,5 +120,6 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
     }
 
     private StoreReadException Failure(EtcdException problem) => new(
-        $"{problem.Message}; restored {Restored} keys before the error. Run the command again for the others");
+        $"{problem.Message}; restored {Restored} keys before the error. Run the command again{Again} for the "
+        + "others");
 }

@@ -21,6 +21,15 @@ interface Ends {
   done: (key: string) => void;
 }
 
+interface Draft {
+  seen: number;
+  text: string;
+}
+
+/** Texts that are neither saved nor given up, by key. That of a new key has the empty name. */
+const drafts = new Map<string, Draft>();
+addEventListener("beforeunload", (event) => drafts.size > 0 && event.preventDefault());
+
 export function NewKey({ folder, ...ends }: { folder: string } & Ends) {
   const [name, setName] = useState(folder);
   const [isRevealed, set] = useState(false);
@@ -39,26 +48,36 @@ export function NewKey({ folder, ...ends }: { folder: string } & Ends) {
             onInput={(event) => setName(event.currentTarget.value)}
           />
         </label>
-        <Form path={typedKey(name)} start={{ seen: 0, text: "" }} secret={{ isRevealed, set }} {...ends} />
+        <Form
+          name=""
+          path={typedKey(name)}
+          start={{ seen: 0, text: drafts.get("")?.text ?? "" }}
+          secret={{ isRevealed, set }}
+          {...ends}
+        />
       </div>
     </>
   );
 }
 
 export function EditKey({ path, secret, ...ends }: { path: string; secret: Secrecy } & Ends) {
-  const [start, setStart] = useState<{ seen: number; text: string } | null>(null);
+  const [start, setStart] = useState<Draft | null>(null);
   const draft = useQuery<{ seen: number; content: string | null }>(
     "draft",
     start ? null : { key: path, reveal: secret.isRevealed },
   );
   const { seen = 0, content = null } = draft.data ?? {};
   useEffect(() => {
-    if (content !== null) setStart({ seen, text: content });
-  }, [seen, content]);
+    if (content !== null) setStart(drafts.get(path) ?? { seen, text: content });
+  }, [path, seen, content]);
+  // The key may have been deleted, but the text is still wanted.
+  useEffect(() => {
+    if (draft.error?.kind === "missing") setStart(drafts.get(path) ?? null);
+  }, [path, draft.error]);
   return (
     <div class="body scroll">
       {start ? (
-        <Form path={path} start={start} secret={secret} {...ends} />
+        <Form name={path} path={path} start={start} secret={secret} {...ends} />
       ) : (
         <Loaded query={draft}>{() => content === null && <RevealBar {...secret} />}</Loaded>
       )}
@@ -90,18 +109,28 @@ export function DeleteKey({ path, secret, back, done }: { path: string; secret: 
 }
 
 interface FormProps extends Ends {
+  /** The name of the draft. */
+  name: string;
   path: string;
-  start: { seen: number; text: string };
+  start: Draft;
   secret: Secrecy;
 }
 
-/** The text stays here through the review, and through any failure. */
-function Form({ path, start, secret, back, done }: FormProps) {
+/** The text stays through the review, through any failure, and while the user looks at other views. */
+function Form({ name, path, start, secret, back, done }: FormProps) {
   const [text, setText] = useState(start.text);
   const [base, setBase] = useState({ path, seen: start.seen });
   const [reviewed, setReviewed] = useState<string | null>(null);
   const [failure, setFailure] = useState<Failure | undefined>();
   const seen = base.path === path ? base.seen : 0;
+  const type = (typed: string) => {
+    setText(typed);
+    drafts.set(name, { seen, text: typed });
+  };
+  const finish = (key: string) => {
+    drafts.delete(name);
+    done(key);
+  };
   const rebase = () =>
     void ask<{ modRevision: number }>(apiUrl("stamp", { key: path }), AbortSignal.timeout(60_000), (line) => {
       setFailure(line.error);
@@ -110,7 +139,7 @@ function Form({ path, start, secret, back, done }: FormProps) {
   return reviewed === path ? (
     <>
       {failure && <Problem error={failure} />}
-      <Review key={seen} change={{ key: path, seen, text }} secret={secret} rebase={rebase} done={done}>
+      <Review key={seen} change={{ key: path, seen, text }} secret={secret} rebase={rebase} done={finish}>
         <button onClick={() => setReviewed(null)}>Back to the editor</button>
       </Review>
     </>
@@ -122,13 +151,13 @@ function Form({ path, start, secret, back, done }: FormProps) {
         spellcheck={false}
         autocapitalize="off"
         value={text}
-        onInput={(event) => setText(event.currentTarget.value)}
+        onInput={(event) => type(event.currentTarget.value)}
       />
       <div class="actions">
         <button class="primary" disabled={!path} onClick={() => setReviewed(path)}>
           Show the difference
         </button>
-        <a class="button" href={back}>
+        <a class="button" href={back} onClick={() => drafts.delete(name)}>
           Cancel
         </a>
       </div>

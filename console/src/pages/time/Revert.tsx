@@ -12,6 +12,8 @@ import { SubjectForm, subjectOf } from "./SubjectForm.tsx";
 
 interface Row {
   key: string;
+  /** Names the key, and what would be written to it. */
+  id: string;
   action: "revert" | "restore" | "delete" | "keep" | "refuse" | "conflict";
   notes: string;
   lines: string[];
@@ -72,7 +74,7 @@ function DryRun({ parameters, again }: { parameters: Parameters; again: () => vo
   const rows = plan?.rows?.filter(isWritable) ?? [];
   // Deleting a key takes a click of its own.
   const isSelected = (row: Row) => choices.get(row.key) ?? row.action !== "delete";
-  const selected = rows.filter(isSelected).map(({ key }) => key);
+  const selected = rows.filter(isSelected).map(({ id }) => id);
   const chooseAll = (choice: boolean) => setChoices(new Map(rows.map(({ key }) => [key, choice])));
   const tools = canWrite && plan && rows.length > 0 && (
     <>

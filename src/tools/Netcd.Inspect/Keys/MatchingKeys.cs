@@ -24,7 +24,7 @@ public static class MatchingKeys
         // Most values are decided without being decoded. JSON has its texts as they are, unless it has an escape.
         var bytes = key.Readable.Span;
         if (!Contains(bytes, text.Span) && bytes is not ([(byte)'k', (byte)'8', ..] or [0xd9, ..])
-            && !(bytes is [(byte)'{', ..] && (bytes.Contains((byte)'\\') || text.Span.Contains((byte)':'))))
+            && !bytes.Contains((byte)'\\') && !(bytes is [(byte)'{', ..] && text.Span.Contains((byte)':')))
         {
             return false;
         }
@@ -36,7 +36,8 @@ public static class MatchingKeys
     }
 
     private static bool Contains(ValueContent value, ReadOnlyMemory<byte> text) =>
-        Contains(value.Bytes.Span, text.Span) || Contains("", value.Fields, Encoding.UTF8.GetString(text.Span));
+        Contains(value.Bytes.Span, text.Span)
+        || Contains("", value.Fields ?? value.OtherJson(), Encoding.UTF8.GetString(text.Span));
 
     // A text with a colon may be a line as YAML or JSON shows it.
     private static bool Contains(string name, JsonNode? node, string text) => node switch

@@ -37,7 +37,13 @@ internal static class FieldDifference
                 CompareMembers(start, "", old.ToDictionary(), present.ToDictionary(), lines);
                 break;
             case (JsonArray old, JsonArray present):
-                CompareMembers(path + "[", "]", ByIdentity(old, present), ByIdentity(present, old), lines);
+                var (oldItems, items) = (ByIdentity(old, present), ByIdentity(present, old));
+                CompareMembers(path + "[", "]", oldItems, items, lines);
+                if (!oldItems.Keys.Where(items.ContainsKey).SequenceEqual(items.Keys.Where(oldItems.ContainsKey)))
+                {
+                    lines.Add($"~ {VisibleText.Of(path)}: in another order");
+                }
+
                 break;
             case (JsonValue old, JsonValue present) when TextOf(old) is { } from && TextOf(present) is { } to
                 && (from.Contains('\n') || to.Contains('\n')):

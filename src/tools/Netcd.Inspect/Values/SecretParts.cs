@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -13,47 +15,92 @@ namespace Netcd.Inspect.Values;
 internal static partial class SecretParts
 {
     // A name may go on after "password", as in passwordHash. After the others it mostly names no secret: secretName.
-    private const string Name = @"(?:passw(?:or)?d[\w.-]{0,30}|passphrase|secret|token|credentials?"
-        + @"|(?:api|access|secret|private|client)[_.-]?key(?:-data)?)";
+    private const string Name = """
+        (?: passw(?:or)?d[\w.-]{0,30} | passphrase | (?<!pull)secrets? | tokens? | credentials?
+          | (?:api|access|secret|private|client)[_.-]?keys?(?:-data)? )
+        """;
 
     // In a list of variables, the field "name" says what the field "value" holds.
-    private const string Assignment = Name
-        + @"(?:\\?[""']?,?\s{0,40}\\?[""']?value)?\\?[""']?[ \t]{0,40}[:=][ \t]{0,40}"
-        + @"(?:""(?<secret>(?>[^""\\\n]|\\.)+)|'(?<secret>[^'\n]+)|[|>][-+]?(?<secret>(?>\r?\n[ \t][^\n]*)+)"
-        + @"|(?!true\b|false\b|null\b|\{\})(?<secret>[^\s""'][^\r\n]*))";
+    private const string Assignment = Name + """"
+        (?: \\?["']?,?\s{0,40}\\?["']?value )? \\?["']? [ \t]{0,40} [:=] [ \t]{0,40}
+        (?: """ (?<secret>(?>[^"]|"(?!""))+)
+          | " (?<secret>(?>[^"\\\n]|\\.)+)
+          | ' (?<secret>(?>[^'\n]|'')+)
+          | (?:[|>][-+]?)? (?<secret>(?>(?:\r?\n){1,9}[ \t][^\r\n]*)+)
+          | (?! (?:true|false|null|\{\}|\[\])[\s,}\]] | (?:true|false|null)$ | \{\\?"secretName )
+            (?<secret>[^\s"'][^\r\n]*) )
+        """";
 
-    private const string Url = @"://[^\s/:@]{0,200}:(?<secret>[^\s/@]{1,200})@";
-    private const string Pem = @"PRIVATE KEY(?: BLOCK)?-----(?<secret>(?>[^-]+|-(?!----END))+)";
-    private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
+    private const string Element = Name + ">(?<secret>[^<\\s][^<]*)";
+    private const string Url = """:(?:\\?/){2} [^\s/:@]{0,200} : (?!\d{1,5}\\?[/?\#",]) (?<secret>[^\s"]{1,200}) @""";
+    private const string Pem = @"PRIVATE\ KEY(?:\ BLOCK)?----- (?<secret>(?>[^-]+|-(?!----END))+)";
     private const int TimeoutMilliseconds = 10_000;
 
-    /// <summary>Returns the secrets in a value. If it must be hidden as a whole, that is one empty text.</summary>
-    public static HashSet<string> In(ValueContent value)
+    private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+        | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture;
+
+    // Each match has one of these, and most texts have none.
+    private static readonly SearchValues<string> Hints =
+        SearchValues.Create(["pass", "secret", "token", "credential", "key", "@"], StringComparison.OrdinalIgnoreCase);
+
+    private static readonly JsonWriterOptions Indented =
+        new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>Returns the secrets of a value in their order; null if it must be hidden as a whole.</summary>
+    public static List<string>? In(ValueContent value)
     {
-        HashSet<string> found = new(StringComparer.Ordinal);
-        return Replace(value, Note) is null ? [""] : found;
+        List<string> found = [];
+        try
+        {
+            if ((value.Fields ?? value.OtherJson()) is { } json)
+            {
+                Visit(json, isSecret: false, !value.IsOfApiServer, Note);
+            }
+            else if (value.IsText)
+            {
+                Replace(value.Text(), Note);
+            }
+            else if (value.Stored?.Encryption is null)
+            {
+                Replace(Encoding.Latin1.GetString(value.Bytes.Span), Note);
+                return found.Count > 0 ? null : found;
+            }
+
+            return found;
+        }
+        catch (RegexMatchTimeoutException)
+        {
+            return null;
+        }
 
         string Note(string secret)
         {
             found.Add(secret);
-            return "";
+            return secret;
         }
     }
 
     /// <summary>Returns a copy with each secret replaced; null if nothing of the value may be shown.</summary>
-    public static ValueContent? Replace(ValueContent value, Func<string, string> replace)
+    /// <param name="value">The value.</param>
+    /// <param name="replace">Gets a secret, and its number among those of the value.</param>
+    public static ValueContent? Replace(ValueContent value, Func<string, int, string> replace)
     {
+        if (value.Secrets is not { Count: > 0 })
+        {
+            return value.Secrets is null ? null : value;
+        }
+
+        var number = 0;
+        string Next(string secret) => replace(secret, number++);
         try
         {
-            return value switch
+            if ((value.Fields?.DeepClone() ?? value.OtherJson()) is not { } json)
             {
-                { Fields: { } fields } => ValueContent.OfFields(
-                    Replace(fields, isSecret: false, !value.IsOfApiServer, replace) as JsonObject ?? []),
-                { IsText: true } => ValueContent.OfText(Replace(value.Text(), replace)),
-                { Stored.Encryption: null } or { Stored: null }
-                    when InText().IsMatch(Encoding.Latin1.GetString(value.Bytes.Span)) => null,
-                _ => value,
-            };
+                return ValueContent.OfText(Replace(value.Text(), Next));
+            }
+
+            Visit(json, isSecret: false, !value.IsOfApiServer, Next);
+            return value.Fields is null ? ValueContent.OfText(TextOf(json)) : ValueContent.OfFields(json.AsObject());
         }
         catch (RegexMatchTimeoutException)
         {
@@ -61,36 +108,64 @@ internal static partial class SecretParts
         }
     }
 
+    // Replaces the secrets below a node. Returns a new text for the node itself; null if it stays.
     // In an object of Kubernetes, a structure with such a name only refers to a secret, as a volume does.
-    private static JsonNode? Replace(JsonNode? node, bool isSecret, bool takesStructures, Func<string, string> replace)
+    private static string? Visit(JsonNode? node, bool isSecret, bool takesStructures, Func<string, string> replace)
     {
         var holdsSecrets = isSecret && takesStructures;
-        switch (node)
+        if (node is JsonObject members)
         {
-            case JsonObject members:
-                var isVariable = NameEnd().IsMatch(new ObjectPart(members)["name"].Text);
-                return new JsonObject(members.Select(one => KeyValuePair.Create(one.Key, Replace(
-                    one.Value, holdsSecrets || (isVariable && one.Key == "value") || NameEnd().IsMatch(one.Key),
-                    takesStructures, replace))));
-            case JsonArray items:
-                return new JsonArray([.. items.Select(item => Replace(item, holdsSecrets, takesStructures, replace))]);
-            case JsonValue value when value.GetValueKind() is JsonValueKind.String or JsonValueKind.Number
-                && value.ToString() is { Length: > 0 } text:
-                var shown = isSecret ? replace(text) : Replace(text, replace);
-                return isSecret || shown != text ? JsonValue.Create(shown) : value.DeepClone();
-            default:
-                return node?.DeepClone();
+            var isVariable = IsName(new ObjectPart(members)["name"].Text);
+            for (var index = 0; index < members.Count; index++)
+            {
+                var (name, member) = members.GetAt(index);
+                var hides = holdsSecrets || (isVariable && name == "value") || IsName(name);
+                if (Visit(member, hides, takesStructures, replace) is { } text)
+                {
+                    members.SetAt(index, text);
+                }
+            }
         }
+
+        for (var index = 0; node is JsonArray items && index < items.Count; index++)
+        {
+            if (Visit(items[index], holdsSecrets, takesStructures, replace) is { } text)
+            {
+                items[index] = text;
+            }
+        }
+
+        return node is JsonValue && node.GetValueKind() is JsonValueKind.String or JsonValueKind.Number
+            && node.ToString() is { Length: > 0 } own
+            && (isSecret ? replace(own) : Replace(own, replace)) is var shown && shown != own
+                ? shown
+                : null;
     }
 
-    private static string Replace(string text, Func<string, string> replace) => InText().Replace(
-        text, match => match.Value[..(match.Groups["secret"].Index - match.Index)]
-            + replace(match.Groups["secret"].Value)
-            + match.Value[(match.Groups["secret"].Index + match.Groups["secret"].Length - match.Index)..]);
+    private static bool IsName(string name) => name.AsSpan().ContainsAny(Hints) && NameEnd().IsMatch(name);
+
+    private static string Replace(string text, Func<string, string> replace) =>
+        !text.AsSpan().ContainsAny(Hints) ? text : InText().Replace(text, match =>
+        {
+            var secret = match.Groups["secret"];
+            var start = secret.Index - match.Index;
+            return match.Value[..start] + replace(secret.Value) + match.Value[(start + secret.Length)..];
+        });
+
+    private static string TextOf(JsonNode json)
+    {
+        var text = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(text, Indented))
+        {
+            json.WriteTo(writer);
+        }
+
+        return Encoding.UTF8.GetString(text.WrittenSpan);
+    }
 
     [GeneratedRegex(Name + "$", Options, TimeoutMilliseconds)]
     private static partial Regex NameEnd();
 
-    [GeneratedRegex($"{Pem}|{Url}|{Assignment}", Options | RegexOptions.ExplicitCapture, TimeoutMilliseconds)]
+    [GeneratedRegex($"{Pem}|{Url}|{Assignment}|{Element}", Options, TimeoutMilliseconds)]
     private static partial Regex InText();
 }

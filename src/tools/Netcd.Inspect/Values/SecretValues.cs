@@ -22,12 +22,13 @@ public static class SecretValues
         return value.IsOfApiServer
             ? kind is "Secret" or "SecretList" || kind.EndsWith("Token", StringComparison.Ordinal)
                 || text.Contains("/secrets/", StringComparison.Ordinal)
-            : kind == "Secret" || Words.Any(word => text.Contains(word, StringComparison.OrdinalIgnoreCase));
+            : kind == "Secret" || (value.IsText && value.Bytes.Span.IndexOf("\nkind: Secret"u8) >= 0)
+                || Words.Any(word => text.Contains(word, StringComparison.OrdinalIgnoreCase));
     }
 
     /// <summary>Whether a value is a secret, or has secret parts. An encrypted value has none.</summary>
     public static bool HasSecrets(ReadOnlySpan<byte> key, ValueContent value) =>
-        value.Stored?.Encryption is null && (IsSecret(key, value) || SecretParts.In(value).Count > 0);
+        value.Stored?.Encryption is null && (IsSecret(key, value) || value.Secrets is not []);
 
     /// <summary>
     /// Returns two states of a key without their secrets. Different secrets stay different. Returns null if nothing may
@@ -41,12 +42,21 @@ public static class SecretValues
             return MaskSecret(key, before, after);
         }
 
-        var kept = SecretParts.In(before);
-        kept.IntersectWith(SecretParts.In(after));
-        return SecretParts.Replace(before, one => kept.Contains(one) ? Hidden : $"{Hidden} (before)") is { } old
-            && SecretParts.Replace(after, one => kept.Contains(one) ? Hidden : $"{Hidden} (after)") is { } present
-                ? (old, present)
-                : null;
+        if (before.Secrets is not { } old || after.Secrets is not { } present)
+        {
+            return null;
+        }
+
+        // Two secrets may have changed places.
+        var kept = old.Intersect(present, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
+        bool IsKept(string secret, int number) =>
+            old.Count == present.Count ? old.ElementAtOrDefault(number) == present.ElementAtOrDefault(number)
+            : kept.Contains(secret);
+        ValueContent? Hide(ValueContent value, string side) =>
+            SecretParts.Replace(value, (secret, number) => IsKept(secret, number) ? Hidden : $"{Hidden} ({side})");
+        return Hide(before, "before") is { } first && (before == after ? first : Hide(after, "after")) is { } second
+            ? (first, second)
+            : null;
     }
 
     /// <summary>Returns the lines of <see cref="ValueDifference"/>, without secrets.</summary>
@@ -81,15 +91,10 @@ public static class SecretValues
         }
 
         // Several tools keep a copy of the whole secret in an annotation.
-        foreach (var fields in new[] { old, present })
-        {
-            var annotations = new ObjectPart(fields)["metadata"]["annotations"].Node as JsonObject ?? [];
-            foreach (var annotation in annotations.Select(static one => one.Key).ToList())
-            {
-                annotations[annotation] = Hidden;
-            }
-        }
-
+        SecretMask.Hide(AnnotationsOf(old), AnnotationsOf(present));
         return (ValueContent.OfFields(old), ValueContent.OfFields(present));
     }
+
+    private static JsonObject? AnnotationsOf(JsonObject fields) =>
+        new ObjectPart(fields)["metadata"]["annotations"].Node as JsonObject;
 }

@@ -12,11 +12,14 @@ namespace Netcd.Inspect.Values;
 /// <summary>A value as users see it: an object with fields, text, or bytes.</summary>
 public sealed class ValueContent
 {
+    private readonly Lazy<List<string>?> _secrets;
+
     private ValueContent(ReadOnlyMemory<byte> bytes, StoredObject? stored, JsonObject? fields)
     {
         Bytes = bytes;
         Stored = stored;
         Fields = fields;
+        _secrets = new(() => SecretParts.In(this));
         IsText = stored is null && VisibleText.IsText(bytes.Span);
     }
 
@@ -40,6 +43,9 @@ public sealed class ValueContent
     /// <summary>The kind of the value, and its size.</summary>
     public string Summary => $"{Kind}{HumanBytes.Format((ulong)Bytes.Length)}";
 
+    /// <inheritdoc cref="SecretParts.In"/>
+    internal List<string>? Secrets => _secrets.Value;
+
     private string Kind => Stored switch
     {
         null => IsText ? "" : "binary, ",
@@ -54,7 +60,9 @@ public sealed class ValueContent
         var stored = value.Span is [(byte)'k', (byte)'8', ..] or [(byte)'{', ..] or [0xd9, ..]
             ? ObjectReader.Read(value, kinds ?? KindTable.BuiltIn)
             : null;
-        return new ValueContent(value, stored, stored is null ? JsonObjectOf(value) : stored.Content);
+        return new ValueContent(
+            value, stored,
+            stored is not null ? stored.Content : value.Span is [(byte)'{', ..] ? JsonOf(value) as JsonObject : null);
     }
 
     public static string Hexadecimal(ReadOnlySpan<byte> bytes) => "0x" + Convert.ToHexStringLower(bytes);
@@ -68,17 +76,16 @@ public sealed class ValueContent
     internal static ValueContent OfFields(JsonObject fields) =>
         new(Encoding.UTF8.GetBytes(fields.ToJsonString()), null, fields);
 
-    private static JsonObject? JsonObjectOf(ReadOnlyMemory<byte> value)
-    {
-        if (value.Span is not [(byte)'{', ..])
-        {
-            return null;
-        }
+    /// <summary>Parses a text that has no fields, but is JSON too: a list, or an object after white space.</summary>
+    internal JsonNode? OtherJson() =>
+        IsText && Bytes.Span.TrimStart(" \t\r\n"u8) is [(byte)'[' or (byte)'{', ..] ? JsonOf(Bytes) : null;
 
+    private static JsonNode? JsonOf(ReadOnlyMemory<byte> value)
+    {
         try
         {
             var options = new JsonDocumentOptions { AllowDuplicateProperties = false };
-            var fields = JsonNode.Parse(value.Span, documentOptions: options) as JsonObject;
+            var fields = JsonNode.Parse(value.Span, documentOptions: options);
 
             // The library finds broken texts and huge exponents only when it uses them. Such values have no fields.
             return Utf8.IsValid(value.Span) && JsonNode.DeepEquals(fields, JsonNode.Parse(value.Span)) ? fields : null;

@@ -40,14 +40,15 @@ internal sealed class EditAnswers(Question question, ClusterSource cluster)
 
     public async Task PlanAsync()
     {
-        var (_, present, write) = await PrepareAsync();
+        var (reader, present, write) = await PrepareAsync();
         ShownValue? Shown(StoredKey? key) =>
             key is null ? null : new ShownValue(cluster.Objects.Encryption?.Decrypt(key) ?? key, question);
         var before = Shown(present);
-        var answer = ValueAnswers.Sides(before, Shown(_isDeletion ? null : new(_key, write.Value, 0, 0, 0, 0)));
+        var after = Shown(_isDeletion ? null : new(_key, write.Value, 0, 0, 0, 0));
+        var answer = ValueAnswers.Sides(before, after, wraps: true);
         answer["plan"] = DigestOf(write);
         answer["isSame"] = !_isDeletion && present is not null && present.Value.Span.SequenceEqual(write.Value.Span);
-        answer["note"] = before is not { IsOfKubernetes: true } ? null
+        answer["note"] = !await IsOfKubernetesAsync(reader) ? null
             : _isDeletion ? "Kubernetes runs no finalizers for an object that is deleted here. Prefer kubectl."
             : "The API server does not check this change. Prefer kubectl.";
         await question.SendAsync(answer, command: null);
@@ -109,9 +110,16 @@ internal sealed class EditAnswers(Question question, ClusterSource cluster)
             throw RefusalException.Invalid(_isDeletion ? "the key does not exist" : "the text is not UTF-8");
         }
 
-        var value = _isDeletion ? default
-            : present is null ? await NewValueAsync(reader, body)
-            : Encode(Editable(present), Encoding.UTF8.GetString(body));
+        // One value that the API server cannot decode stops all lists of its kind.
+        var editable = _isDeletion || present is null ? null : Editable(present);
+        if (!_isDeletion && editable is not { IsObject: true } && await IsOfKubernetesAsync(reader))
+        {
+            throw RefusalException.Invalid(present is null
+                ? "this key belongs to Kubernetes: create the object with kubectl"
+                : "this key belongs to Kubernetes, but has no object: revert it, or delete it");
+        }
+
+        var value = _isDeletion ? default : editable is null ? body : Encode(editable, Encoding.UTF8.GetString(body));
         return (reader, present, new GuardedWrite(_key, _seen) { Value = value, IsDeletion = _isDeletion });
     }
 
@@ -119,21 +127,20 @@ internal sealed class EditAnswers(Question question, ClusterSource cluster)
         value.Text.AsSpan().Contains('\r') ? text.Replace("\n", "\r\n", StringComparison.Ordinal) : text,
         isExact: true);
 
-    // One value that the API server cannot decode stops all lists of its kind.
-    private async Task<ReadOnlyMemory<byte>> NewValueAsync(ClusterReader reader, byte[] text)
+    // Other programs use the folder /registry too, but have no namespaces in it.
+    private async Task<bool> IsOfKubernetesAsync(ClusterReader reader)
     {
-        var name = Encoding.UTF8.GetString(_key);
-        foreach (var prefix in new[] { cluster.Objects.Prefix, cluster.FoundPrefix, RegistryKey.DefaultPrefix })
+        var prefix = new[] { cluster.Objects.Prefix, cluster.FoundPrefix, RegistryKey.DefaultPrefix }.OfType<string>()
+            .Select(static one => Encoding.UTF8.GetBytes($"/{one.Trim('/')}/"))
+            .FirstOrDefault(one => _key.AsSpan().StartsWith(one));
+        try
         {
-            if (prefix is not null && name.StartsWith($"/{prefix.Trim('/')}/", StringComparison.Ordinal)
-                && (await reader.ReadPageAsync(
-                    KeySpan.Prefix(Encoding.UTF8.GetBytes($"/{prefix.Trim('/')}/namespaces/")), 0, limit: 0,
-                    question.Cancellation)).Count > 0)
-            {
-                throw RefusalException.Invalid("this key belongs to Kubernetes: create the object with kubectl");
-            }
+            return prefix is not null && (await reader.ReadPageAsync(
+                KeySpan.Prefix((byte[])[.. prefix, .. "namespaces/"u8]), 0, limit: 0, question.Cancellation)).Count > 0;
         }
-
-        return text;
+        catch (StoreReadException problem) when (problem.IsDenied)
+        {
+            return true;
+        }
     }
 }

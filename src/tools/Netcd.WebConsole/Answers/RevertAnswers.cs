@@ -1,5 +1,7 @@
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
 using Netcd.Base;
 using Netcd.Inspect.Reading;
 using Netcd.Live;
@@ -11,8 +13,8 @@ namespace Netcd.WebConsole.Answers;
 
 /// <summary>Gives a key or a prefix its earlier values, as <c>revert</c> does.</summary>
 /// <remarks>
-/// A write names both revisions of its dry run, and has the selected keys in its body, one a line. Once it has begun,
-/// closing the page does not stop it.
+/// A write names both revisions of its dry run, and has a line with the key and the digest of each selected row in its
+/// body. Once it has begun, closing the page does not stop it.
 /// </remarks>
 internal static class RevertAnswers
 {
@@ -38,6 +40,7 @@ internal static class RevertAnswers
     {
         var selected = Encoding.ASCII.GetString(await question.ReadBodyAsync())
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
+        var keys = selected.Select(static line => line.Split(' ')[0]).ToHashSet(StringComparer.Ordinal);
         if (question.Revision == 0 || question.Number("shown") == 0 || selected.Count == 0)
         {
             throw RefusalException.Invalid("a revert needs the revisions of its dry run, and the selected keys");
@@ -48,9 +51,19 @@ internal static class RevertAnswers
         {
             ShownRevision = question.Number("shown"),
             DeletionsMax = NewRowsMax,
-            Selects = key => selected.Contains(UrlKey.Of(key)),
+            Selects = key => keys.Contains(UrlKey.Of(key)),
         };
         var plan = await Reversion.PlanAsync(source, target, options, question.Stop);
+
+        // How an object comes back depends on the others, such as its owner.
+        if (plan.Steps.FirstOrDefault(step => step.IsWritten && !selected.Contains(LineOf(step))) is { } other)
+        {
+            throw new RefusalException(
+                StatusCodes.Status409Conflict, "conflict",
+                $"with this selection, or after a change in the cluster, {VisibleText.Of(other.Key.Span)} would be "
+                + "written differently than it was shown. Nothing was written. Make a dry run of that key alone");
+        }
+
         await plan.WriteAsync(progress: null, question.Stop);
         var answer = Json(question, plan, target);
         (answer["written"], answer["selected"]) = (target.Restored, selected.Count);
@@ -63,6 +76,11 @@ internal static class RevertAnswers
             ? new ShellLine("revert").Argument(prefix).Flags(["--prefix"])
             : new ShellLine("revert").Argument(question.Key()))
         .Flag("--rev", revision).Flags(backup?.Flags ?? []).Flags(question.Source.Objects.Flags);
+
+    // Not the stored bytes, which differ each time if they are encrypted anew.
+    private static string LineOf(RevertStep step) =>
+        $"{UrlKey.Of(step.Key)} {step.Word}-"
+        + Convert.ToHexStringLower(SHA256.HashData((step.Wanted?.Readable ?? default).Span));
 
     private static RevertOptions Options(Question question, ClusterSource cluster) =>
         new(RestoreAnswers.SpanOf(question), () => cluster.Objects.Kinds)
@@ -97,16 +115,18 @@ internal static class RevertAnswers
 
         JsonObject Row(RevertStep step)
         {
-            List<string> lines = step.IsWritten ? [.. step.Lines(kinds, question.Has("reveal"))] : [];
+            List<string> lines =
+                step.IsWritten ? [.. step.Lines(kinds, question.Has("reveal")).SelectMany(ValueAnswers.Wrap)] : [];
             var hasChanged = skipped.Contains(step.Key);
             return new()
             {
                 ["key"] = UrlKey.Of(step.Key),
+                ["id"] = LineOf(step),
                 ["action"] = hasChanged ? "conflict" : step.Word,
                 ["notes"] = hasChanged
                     ? "it has changed since the dry run, and stays as it is"
                     : ValueAnswers.Cut(string.Join("; ", step.Notes)),
-                ["lines"] = Question.List(lines.Take(hasChanged ? 0 : LinesPerRowMax).Select(ValueAnswers.Cut)),
+                ["lines"] = Question.List(lines.Take(hasChanged ? 0 : LinesPerRowMax)),
                 ["moreLines"] = hasChanged ? 0 : Math.Max(0, lines.Count - LinesPerRowMax),
             };
         }

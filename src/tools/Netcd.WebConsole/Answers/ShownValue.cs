@@ -16,22 +16,18 @@ internal sealed class ShownValue
 
     private readonly ValueContent _content;
     private readonly StoredKey _key;
-
-    // Null if all of the value is hidden.
-    private readonly ValueContent? _shown;
+    private readonly Lazy<ValueContent?> _masked;
 
     public ShownValue(StoredKey key, Question question)
     {
         (_key, _content) = (key, ValueContent.Read(key.Readable, question.Source.Objects.Kinds));
         IsSecret = SecretValues.HasSecrets(key.Key.Span, _content);
         IsHidden = IsSecret && !question.Has("reveal");
-        _shown = IsHidden ? SecretValues.Mask(key.Key.Span, _content, _content)?.After : _content;
+        _masked = new(() => SecretValues.Mask(key.Key.Span, _content, _content)?.After);
     }
 
     /// <summary>Whether it is a secret, or has secret parts.</summary>
     public bool IsSecret { get; }
-
-    public bool IsOfKubernetes => _content.IsOfApiServer || _content.Stored?.Encryption is not null;
 
     public bool IsHidden { get; }
 
@@ -43,7 +39,7 @@ internal sealed class ShownValue
     public string[] Formats =>
     [
         .. Fields is null ? [] : _content.Stored is null ? ["json", "yaml"] : new[] { "yaml", "json" },
-        .. (IsHidden ? _shown is { Fields: null } : VisibleText.IsText(_content.Bytes.Span))
+        .. (IsHidden ? Shown is { Fields: null } : VisibleText.IsText(_content.Bytes.Span))
             ? ["text"]
             : Array.Empty<string>(),
         .. IsHidden ? Array.Empty<string>() : ["hex"],
@@ -64,7 +60,10 @@ internal sealed class ShownValue
         _ => null,
     };
 
-    private JsonObject? Fields => _shown?.Fields;
+    // Null if all of the value is hidden.
+    private ValueContent? Shown => IsHidden ? _masked.Value : _content;
+
+    private JsonObject? Fields => Shown?.Fields;
 
     /// <summary>Returns the texts of two states of a key, for a comparison. A missing state is empty.</summary>
     public static (string Before, string After) Texts(ShownValue? before, ShownValue? after)
@@ -73,7 +72,7 @@ internal sealed class ShownValue
         after?.FindManagedFields(removes: true);
         if (before is null || after is null || !(before.IsHidden || after.IsHidden))
         {
-            return (before is null ? "" : Readable(before._shown), after is null ? "" : Readable(after._shown));
+            return (before is null ? "" : Readable(before.Shown), after is null ? "" : Readable(after.Shown));
         }
 
         return SecretValues.Mask(after._key.Key.Span, before._content, after._content) is var (old, present)
@@ -108,7 +107,7 @@ internal sealed class ShownValue
     public string As(string format) => format switch
     {
         "yaml" or "json" when Fields is not null => Document(Fields, format),
-        "text" when _shown is not null => Encoding.UTF8.GetString(_shown.Bytes.Span),
+        "text" when Shown is not null => Encoding.UTF8.GetString(Shown.Bytes.Span),
         _ when IsHidden => "",
         _ => Convert.ToBase64String(_content.Bytes.Span),
     };

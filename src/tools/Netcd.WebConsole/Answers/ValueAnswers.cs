@@ -27,9 +27,28 @@ internal static class ValueAnswers
         ? $"{line[..LineLengthMax]}… ({line.Length - LineLengthMax} more characters)"
         : line;
 
-    public static JsonObject Sides(ShownValue? before, ShownValue? after)
+    /// <summary>Breaks a long line, for a difference that the user agrees to.</summary>
+    public static IEnumerable<string> Wrap(string line)
     {
+        var start = 0;
+        while (line.Length - start > LineLengthMax)
+        {
+            var length = LineLengthMax - (char.IsHighSurrogate(line[start + LineLengthMax - 1]) ? 1 : 0);
+            yield return line.Substring(start, length);
+            start += length;
+        }
+
+        yield return line[start..];
+    }
+
+    /// <param name="before">Null if the key does not exist.</param>
+    /// <param name="after">The same.</param>
+    /// <param name="wraps">Whether long lines are broken instead of being cut.</param>
+    public static JsonObject Sides(ShownValue? before, ShownValue? after, bool wraps = false)
+    {
+        static string Wrapped(string text) => string.Join('\n', text.Split('\n').SelectMany(Wrap));
         var texts = ShownValue.Texts(before, after);
+        texts = wraps ? (Wrapped(texts.Before), Wrapped(texts.After)) : texts;
         return new()
         {
             ["before"] = before?.Summary,

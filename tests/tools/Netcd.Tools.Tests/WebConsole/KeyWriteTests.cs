@@ -62,6 +62,8 @@ public sealed class KeyWriteTests
         var value = await console.AskAsync($"value?key={Map}");
         Assert.Contains("a: new", (string?)value["content"], StringComparison.Ordinal);
         Assert.StartsWith("k8s\0", (await console.Client.Kv.GetAsync(Map)).Kvs[0].Value.ToStringUtf8(), StringComparison.Ordinal);
+        await console.Client.Kv.PutAsync(Map, "garbage");
+        Assert.Contains("revert it, or delete it", (await console.SendAsync($"edit-plan?key={Map}&seen=5", HttpMethod.Post, "{}")).Body, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -88,13 +90,42 @@ public sealed class KeyWriteTests
         foreach (var expected in new[] { 300, 250 })
         {
             var plan = await console.AskAsync("revert-plan?prefix=/&rev=551");
-            var keys = plan["rows"]!.AsArray().Where(row => $"{row!["action"]}" == "revert").Select(row => $"{row!["key"]}");
+            var keys = plan["rows"]!.AsArray().Where(row => $"{row!["action"]}" == "revert").Select(row => $"{row!["id"]}");
             var result = await console.AskAsync($"revert?prefix=/&rev=551&shown={plan["shown"]}", HttpMethod.Post, string.Join('\n', keys));
             Assert.Equal((true, expected), ((bool)plan["hasMore"]!, (int)result["written"]!));
         }
 
         var values = (await console.Client.Kv.GetAsync("/", new() { IsPrefix = true })).Kvs.CountBy(pair => pair.Value.ToStringUtf8());
         Assert.Equal([new("new", 550), new("good", 550)], values);
+    }
+
+    [Fact]
+    public async Task A_selection_that_changes_how_an_object_comes_back_writes_nothing()
+    {
+        await using var console = await RunningConsole.StartAsync(allowsWrites: true);
+        await console.Client.Kv.PutAsync($"{Map}1", RunningConsole.Stored("{apiVersion: v1, kind: ConfigMap, metadata: {name: x1, namespace: shop, uid: owner}}"));
+        await console.Client.Kv.PutAsync($"{Map}2", RunningConsole.Stored(
+            "{apiVersion: v1, kind: ConfigMap, metadata: {name: x2, namespace: shop, uid: child, ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: x1, uid: owner}]}}"));
+        await console.Client.Kv.DeleteAsync(Map, new() { IsPrefix = true });
+        var rows = (await console.AskAsync($"revert-plan?prefix={Map}&rev=3"))["rows"]!.AsArray().Select(row => $"{row!["id"]}").ToList();
+        var write = $"revert?prefix={Map}&rev=3&shown=4";
+        Assert.Equal(HttpStatusCode.Conflict, (await console.SendAsync(write, HttpMethod.Post, rows[1])).Status);
+        Assert.Equal(2, (int)(await console.AskAsync(write, HttpMethod.Post, string.Join('\n', rows)))["written"]!);
+    }
+
+    [Theory]
+    [InlineData("LONG-before", "LONG-after", "-before")]
+    [InlineData("""{"a":"LONG-before"}""", """{"a":"LONG-after"}""", "-before")]
+    [InlineData("""{"a":{"token":"x"},"b":{"token":"y"},"n":1}""", """{"a":{"token":"y"},"b":{"token":"x"},"n":2}""", "(before)")]
+    [InlineData("""{"l":[{"name":"a"},{"name":"b"}],"n":1}""", """{"l":[{"name":"b"},{"name":"a"}],"n":2}""", "l: in another order")]
+    public async Task The_difference_before_a_write_has_every_change(string before, string after, string shown)
+    {
+        await using var console = await RunningConsole.StartAsync(allowsWrites: true);
+        (before, after) = (before.Replace("LONG", new string('x', 5000)), after.Replace("LONG", new string('x', 5000)));
+        await console.Client.Kv.PutAsync("k", before);
+        await console.Client.Kv.PutAsync("k", after);
+        Assert.Contains(shown, (await console.AskAsync("revert-plan?key=k")).ToJsonString(), StringComparison.Ordinal);
+        Assert.Contains(shown.StartsWith('l') ? "name: a" : shown, (await console.AskAsync("edit-plan?key=k&seen=3", HttpMethod.Post, before)).ToJsonString(), StringComparison.Ordinal);
     }
 
     private static async Task<JsonNode> EditAsync(RunningConsole console, string query, string text) => await console.AskAsync(

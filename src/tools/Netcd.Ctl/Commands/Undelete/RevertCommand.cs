@@ -164,6 +164,7 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
 
     private async Task WriteAsync(Reversion plan, int planned, CancellationToken cancellation)
     {
+        target.Again = invocation.Changed(ShownFlag) ? $" without --{ShownFlag} and --{Consent.Flag}" : "";
         var shownNotes = plan.Notes.Count;
         using (var progress = new ProgressBar(Console, TimeProvider.System, TimeSpan.FromSeconds(1)))
         {

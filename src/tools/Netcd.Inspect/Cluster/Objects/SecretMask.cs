@@ -48,7 +48,8 @@ internal static class SecretMask
 
     private static bool IsSecret(JsonObject content) => new ObjectPart(content)["kind"].Text == "Secret";
 
-    private static void Hide(JsonObject? before, JsonObject? after)
+    /// <summary>Replaces all values of two maps. Different values stay different.</summary>
+    public static void Hide(JsonObject? before, JsonObject? after)
     {
         foreach (var name in Names(before).Union(Names(after)).ToList())
         {

@@ -15,7 +15,7 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// <param name="isAll">Whether to write also objects that are needless or may do harm.</param>
 public sealed class EditedObjects(bool isSingle, bool isAll)
 {
-    // Other objects, or the machines, depend on these fields. "*" is each item of a list.
+    // Other objects, the machines or the data on volumes depend on these fields. "*" is each item of a list.
     private static readonly (string Resource, string Path)[] Fixed =
     [
         (ResourceWords.Pods, "spec.nodeName"),
@@ -23,6 +23,8 @@ public sealed class EditedObjects(bool isSingle, bool isAll)
         (ResourceWords.Claims, "spec.resources"),
         (ResourceWords.Volumes, "spec.claimRef.uid"),
         (ResourceWords.Volumes, "spec.capacity"),
+        (ResourceWords.Volumes, "spec.persistentVolumeReclaimPolicy"),
+        (ResourceWords.StatefulSets, "spec.persistentVolumeClaimRetentionPolicy"),
         (ResourceWords.Services, "spec.clusterIP"),
         (ResourceWords.Services, "spec.clusterIPs"),
         (ResourceWords.Services, "spec.ports.*.nodePort"),
@@ -85,15 +87,15 @@ public sealed class EditedObjects(bool isSingle, bool isAll)
             return old.Problem ?? "it records which addresses and ports are in use";
         }
 
-        if (old.Problem is not null || present.Problem is not null)
+        if (old.IsMarked || old.Problem is not null || present.Problem is not null)
         {
-            return old.IsMarked ? "it was being deleted at that revision" : null;
+            return old.IsMarked ? "it was being deleted at that revision, so Kubernetes would delete it again" : null;
         }
 
         var (before, after) = (old.Read(), present.Read());
         return present.IsMarked ? "it is being deleted"
             : old.Uid != present.Uid ? "it was deleted and created again, so this is another object"
-            : old.Owners.FirstOrDefault(one => !present.Owners.Any(kept => kept.Uid == one.Uid)) is not null
+            : old.Owners.Any(one => !present.Owners.Any(kept => kept.Uid == one.Uid))
                 ? "it has lost an owner since. If that is gone, Kubernetes would delete the object"
             : Array.Find(Fixed, one => one.Resource == old.Resource
                 && !TextsAt(before, one.Path).SequenceEqual(TextsAt(after, one.Path))).Path is { } path
