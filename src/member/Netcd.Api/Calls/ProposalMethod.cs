@@ -14,9 +14,8 @@ internal abstract class ProposalMethod(
     ApiContext api, Rpc rpc, MessageShape shape, InternalRequestKind kind)
     : ApiUnaryMethod(api, rpc, shape)
 {
-    // While a request waits for the last room under a key limit, each pause is as long as all before it.
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(2);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(250);
+    // Between two tries for the last room under a key limit. It is constant, so that new requests have no advantage.
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
 
     public override bool IsWrite => true;
 
@@ -151,7 +150,6 @@ internal abstract class ProposalMethod(
         var (message, _, ticket, began) = attempt;
         var limits = Api.KeyLimits!; // Not null: without limits, every request is far from them.
         var verdict = limits.Limiter.Decide(Kind, message, attempt.Doubts);
-        var waited = Api.Time.GetElapsedTime(began);
         if (verdict.Excess is { } excess)
         {
             Complete(ticket, limits.Refuse(excess));
@@ -160,9 +158,9 @@ internal abstract class ProposalMethod(
         {
             Api.Propose(Kind, message, judged, ticket, NewCall(ticket, verdict.Reservation));
         }
-        else if (waited < MemberOptions.RequestTimeoutFor(Api.Options.ElectionTimeout))
+        else if (Api.Time.GetElapsedTime(began) < MemberOptions.RequestTimeoutFor(Api.Options.ElectionTimeout))
         {
-            _ = ContinueAsync(ticket, RetryAsync(attempt, waited < PauseMax ? waited + FirstPause : PauseMax));
+            _ = ContinueAsync(ticket, RetryAsync(attempt));
         }
         else
         {
@@ -170,9 +168,9 @@ internal abstract class ProposalMethod(
         }
     }
 
-    private async Task RetryAsync(Attempt attempt, TimeSpan pause)
+    private async Task RetryAsync(Attempt attempt)
     {
-        await Task.Delay(pause, Api.Time);
+        await Task.Delay(RetryPause, Api.Time);
         JudgeAfterRead(attempt);
     }
 

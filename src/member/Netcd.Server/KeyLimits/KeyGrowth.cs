@@ -9,9 +9,11 @@ namespace Netcd.Server.KeyLimits;
 /// <summary>What a request would do to the number of keys under a limited prefix.</summary>
 public sealed record KeyGrowth(PrefixCount Before, long Created, long Deleted)
 {
-    public long Added => Created - Deleted;
+    /// <summary>By how many keys the prefix grows; if it does not, the keys that are new.</summary>
+    public long Added => Created > Deleted ? Created - Deleted : Created;
 
-    internal bool IsExcess => Added > Math.Max(0, Before.Rule.KeysMax - Before.Keys);
+    // Also if the prefix does not grow. Two members may each count on the same deletion, and that must not add up.
+    internal bool IsExcess => Created - Deleted > Before.Rule.KeysMax - Before.Keys;
 
     /// <summary>Returns the prefixes that would get new keys at the current revision, and whose rule refuses.</summary>
     internal static List<KeyGrowth> Of(

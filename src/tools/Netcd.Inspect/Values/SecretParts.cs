@@ -16,7 +16,7 @@ internal static partial class SecretParts
 {
     // A name may go on after "password", as in passwordHash. After the others it mostly names no secret: secretName.
     private const string Name = """
-        (?: passw(?:or)?d[\w.-]{0,30} | passphrase | (?<!pull)secrets? | tokens? | credentials?
+        (?: passw(?:or)?d[\w.-]{0,30} | passphrase | secret | (?<!pull)secrets | tokens? | credentials?
           | (?:api|access|secret|private|client)[_.-]?keys?(?:-data)? )
         """;
 
@@ -32,7 +32,11 @@ internal static partial class SecretParts
         """";
 
     private const string Element = Name + ">(?<secret>[^<\\s][^<]*)";
-    private const string Url = """:(?:\\?/){2} [^\s/:@]{0,200} : (?!\d{1,5}\\?[/?\#",]) (?<secret>[^\s"]{1,200}) @""";
+
+    // Digits before a slash or a semicolon are a port.
+    private const string Url =
+        """:(?:\\?/){2} [^\s/:@]{0,200} : (?!\d{1,5}(?:\\?/|;)) (?<secret>[^\s"]{1,200}) @""";
+
     private const string Pem = @"PRIVATE\ KEY(?:\ BLOCK)?----- (?<secret>(?>[^-]+|-(?!----END))+)";
     private const int TimeoutMilliseconds = 10_000;
 
@@ -115,11 +119,12 @@ internal static partial class SecretParts
         var holdsSecrets = isSecret && takesStructures;
         if (node is JsonObject members)
         {
-            var isVariable = IsName(new ObjectPart(members)["name"].Text);
+            var isVariable = members.Any(static one => (Is(one.Key, "name") || Is(one.Key, "key"))
+                && IsName(new ObjectPart(one.Value).Text));
             for (var index = 0; index < members.Count; index++)
             {
                 var (name, member) = members.GetAt(index);
-                var hides = holdsSecrets || (isVariable && name == "value") || IsName(name);
+                var hides = holdsSecrets || (isVariable && Is(name, "value")) || IsName(name);
                 if (Visit(member, hides, takesStructures, replace) is { } text)
                 {
                     members.SetAt(index, text);
@@ -141,6 +146,8 @@ internal static partial class SecretParts
                 ? shown
                 : null;
     }
+
+    private static bool Is(string name, string word) => name.Equals(word, StringComparison.OrdinalIgnoreCase);
 
     private static bool IsName(string name) => name.AsSpan().ContainsAny(Hints) && NameEnd().IsMatch(name);
 

@@ -19,10 +19,10 @@ internal sealed class KeyLimitCheck(World world, EtcdModel model, AnswerJudge ju
     {
         world.Tally.Add("writes refused at a key limit");
         if (!model.AnySince(Math.Max(call.SentIndex, call.LocalIndex), moment => call.Link.Run.KeyLimits.Any(limit =>
-            Growth(call.Request, limit.Prefix, moment.Revision) is > 0 and var added && Count(limit.Prefix, moment.Revision) is var keys
+            Effect(call.Request, limit.Prefix, moment.Revision) is ( > 0 and var created, var added) && Count(limit.Prefix, moment.Revision) is var keys
             && keys + added > limit.KeysMax && call.Status == new Status(
                 StatusCode.ResourceExhausted,
-                $"netcd: too many keys under \"{limit.Prefix}\": it has {keys}, this request would add {added}, and --key-limits allows {limit.KeysMax}"))))
+                $"netcd: too many keys under \"{limit.Prefix}\": it has {keys}, this request would add {(added > 0 ? added : created)}, and --key-limits allows {limit.KeysMax}"))))
         {
             judge.Fail("key limits", call, $"\"{call.Status?.Message}\" was never true");
         }
@@ -62,15 +62,18 @@ internal sealed class KeyLimitCheck(World world, EtcdModel model, AnswerJudge ju
 
     private int Count(string prefix, long revision) => Keys(prefix, revision).Count;
 
+    private int Growth(IMessage request, string prefix, long revision) => Effect(request, prefix, revision).Added;
+
     // A transaction may put a key, and delete it too. The member takes that key for one that stays.
-    private int Growth(IMessage request, string prefix, long revision)
+    private (int Created, int Added) Effect(IMessage request, string prefix, long revision)
     {
         List<RequestOp> operations = request is PutRequest only ? [new RequestOp { RequestPut = only }]
             : [.. new KeyEvaluator(model.Keys, model.Leases, revision, 0).Planned((TxnRequest)request)];
         var keys = Keys(prefix, revision);
         var before = keys.Count;
         keys.RemoveWhere(key => operations.Exists(one => one.RequestDeleteRange is { } delete && new ModelRange(delete.Key, delete.RangeEnd).Contains(key)));
+        var left = keys.Count;
         keys.UnionWith(operations.Select(static one => one.RequestPut).Where(put => put is { IgnoreValue: false, IgnoreLease: false } && IsUnder(put.Key, prefix)).Select(static put => put.Key));
-        return keys.Count - before;
+        return (keys.Count - left, keys.Count - before);
     }
 }

@@ -15,6 +15,8 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// <param name="isAll">Whether to write also objects that are needless or may do harm.</param>
 public sealed class EditedObjects(bool isSingle, bool isAll)
 {
+    private const string Recreated = "it was deleted and created again, so this is another object";
+
     // Other objects, the machines or the data on volumes depend on these fields. "*" is each item of a list.
     private static readonly (string Resource, string Path)[] Fixed =
     [
@@ -89,12 +91,15 @@ public sealed class EditedObjects(bool isSingle, bool isAll)
 
         if (old.IsMarked || old.Problem is not null || present.Problem is not null)
         {
-            return old.IsMarked ? "it was being deleted at that revision, so Kubernetes would delete it again" : null;
+            return old.IsMarked ? "it was being deleted at that revision, so Kubernetes would delete it again"
+                : old.Stored.CreateRevision != present.Stored.CreateRevision ? Recreated
+                : null;
         }
 
         var (before, after) = (old.Read(), present.Read());
         return present.IsMarked ? "it is being deleted"
-            : old.Uid != present.Uid ? "it was deleted and created again, so this is another object"
+            : old.Uid != present.Uid ? Recreated
+            : LosesClaims(before["spec"], after["spec"]) ? "it would shrink, and Kubernetes would delete volumes"
             : old.Owners.Any(one => !present.Owners.Any(kept => kept.Uid == one.Uid))
                 ? "it has lost an owner since. If that is gone, Kubernetes would delete the object"
             : Array.Find(Fixed, one => one.Resource == old.Resource
@@ -102,6 +107,12 @@ public sealed class EditedObjects(bool isSingle, bool isAll)
                 ? $"its {path} would change, on which other parts of the cluster depend. Use kubectl"
             : null;
     }
+
+    // The specifications of a StatefulSet.
+    private static bool LosesClaims(ObjectPart old, ObjectPart present) =>
+        old["persistentVolumeClaimRetentionPolicy"]["whenScaled"].Text == "Delete"
+        && (old["replicas"].Number < present["replicas"].Number
+            || old["ordinals"]["start"].Number != present["ordinals"]["start"].Number);
 
     private static IEnumerable<string> TextsAt(ObjectPart content, string path) => path.Split('.')
         .Aggregate(

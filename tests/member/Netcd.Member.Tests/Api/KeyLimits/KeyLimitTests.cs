@@ -37,12 +37,15 @@ public sealed class KeyLimitTests
     }
 
     [Fact]
-    public async Task Entries_of_other_members_are_applied_above_the_limit_and_their_keys_can_be_updated_and_moved()
+    public async Task Entries_of_other_members_are_applied_above_the_limit_and_then_keys_can_be_updated_but_not_replaced()
     {
         using var api = await StartFullAsync();
         await ApplyPutAsync(api, "/a/3");
         await api.PutAsync("/a/3", "updated");
-        Assert.Equal(Status.OK, (await api.KvAsync("Txn", new TxnRequest { Success = { Delete("/a/3"), Put("/a/4") } })).Status);
+        var replacement = new TxnRequest { Success = { Delete("/a/3"), Put("/a/4") } };
+        Assert.Contains("it has 3, this request would add 1,", (await api.KvAsync("Txn", replacement)).Status.Message, StringComparison.Ordinal);
+        replacement.Success.Add(Delete("/a/2"));
+        Assert.Equal(Status.OK, (await api.KvAsync("Txn", replacement)).Status);
     }
 
     [Fact]
@@ -129,7 +132,7 @@ public sealed class KeyLimitTests
         var calls = Enumerable.Range(10, 50).Select(number => api.KvAsync("Txn", new TxnRequest { Success = { Delete("/a/1"), Put($"/a/{number}") } })).ToList();
         await Eventually.TrueAsync(() =>
         {
-            api.Time.Advance(TimeSpan.FromMilliseconds(1));
+            api.Time.Advance(TimeSpan.FromMilliseconds(5));
             return calls.TrueForAll(call => call.IsCompleted);
         });
 
@@ -176,7 +179,7 @@ public sealed class KeyLimitTests
             .SelectMany(number => new[] { api.KvAsync("Put", Put("/a/old").RequestPut), api.KvAsync("Put", Put($"/a/{number}").RequestPut) }).ToList();
         await Eventually.TrueAsync(() =>
         {
-            api.Time.Advance(TimeSpan.FromMilliseconds(1));
+            api.Time.Advance(TimeSpan.FromMilliseconds(5));
             return calls.TrueForAll(call => call.IsCompleted);
         });
 

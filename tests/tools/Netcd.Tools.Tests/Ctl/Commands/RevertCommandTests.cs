@@ -137,17 +137,28 @@ public sealed class RevertCommandTests : IAsyncLifetime
     [InlineData("persistentvolumeclaims", "PersistentVolumeClaim", "uid: u}", "uid: u}, spec: {volumeName: v}", "spec.volumeName would change")]
     [InlineData("configmaps", "ConfigMap", "uid: u, deletionTimestamp: '2026-01-01T00:00:00Z'}", "uid: u}", "would delete it again")]
     [InlineData("persistentvolumes", "PersistentVolume", "uid: u}, spec: {persistentVolumeReclaimPolicy: Delete}", "uid: u}, spec: {persistentVolumeReclaimPolicy: Retain}", "ReclaimPolicy would change")]
+    [InlineData("statefulsets", "StatefulSet", "uid: u}, spec: {replicas: 3, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}}", "uid: u}, spec: {replicas: 5, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}}", "would delete volumes")]
     [InlineData("pods", "Pod", "uid: u}", "uid: u}, spec: {nodeName: one}", "spec.nodeName would change")]
     [InlineData("services/specs", "Service", "uid: u}, spec: {ports: [{nodePort: 30001}]}", "uid: u}, spec: {ports: [{nodePort: 30002}]}", "nodePort would change")]
     public async Task A_revert_that_may_harm_Kubernetes_needs_all(string folder, string kind, string before, string after, string reason)
     {
-        var (key, start) = ($"/registry/{folder}/shop/x", $"{{apiVersion: v1, kind: {kind}, metadata: {{name: x, namespace: shop, ");
+        var (key, start) = ($"/registry/{folder}/shop/x", $"{{apiVersion: {(kind == "StatefulSet" ? "apps/" : "")}v1, kind: {kind}, metadata: {{name: x, namespace: shop, ");
         var good = await PutAsync(key, $"{start}{before}}}");
         var bad = await PutAsync(key, $"{start}{after}}}");
         var result = await RunAsync("revert", key, $"--rev={good}", "--yes");
         Assert.Contains(reason, result.Output, StringComparison.Ordinal);
         Assert.Equal((1, bad), (result.Code, (await Kv.GetAsync(key)).Kvs[0].ModRevision));
         Assert.Contains("reverted 1 of 1 key", (await RunAsync("revert", key, $"--rev={good}", "--yes", "--all")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_encrypted_object_that_was_created_again_is_refused_without_its_key()
+    {
+        const string Key = "/registry/secrets/shop/x";
+        var old = (await Kv.PutAsync(Key, "k8s:enc:aescbc:v1:key1:old")).Header.Revision;
+        await Kv.DeleteAsync(Key);
+        await Kv.PutAsync(Key, "k8s:enc:aescbc:v1:key1:new");
+        Assert.StartsWith($"refuse {Key} (it was deleted and created again", (await RunAsync("revert", Key, $"--rev={old}", "--yes")).Output, StringComparison.Ordinal);
     }
 
     [Fact]
