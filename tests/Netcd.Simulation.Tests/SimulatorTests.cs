@@ -90,7 +90,7 @@ public sealed class SimulatorTests
             Plant.AnswerBeforeSync, Plant.OldReadIndexAnswersNewRead, Plant.NegativeLeaseNotRestored, Plant.ProgressOvertakesEvents,
             Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit, Plant.OpenWatchChecksOneKey, Plant.WaitingCallEndsTheMember,
             Plant.StaleCheckpointUsed, Plant.AcknowledgementBeforeSync, Plant.LeaderCountsUnsyncedEntry, Plant.HungLeaderStays,
-            Plant.QuarantineForgotten, Plant.RecordNotChecked, Plant.MajorityIgnored,
+            Plant.QuarantineForgotten, Plant.RecordNotChecked, Plant.MajorityIgnored, Plant.KeysUnderWayNotCounted,
         ];
 
         var search = (await SimulatorOutput.RunPlantedAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);

@@ -235,4 +235,12 @@ public enum Plant
 
     /// <summary>A repair deletes the fetched database if a crash has come between its steps.</summary>
     RepairNotResumed,
+
+    // Key limits.
+
+    /// <summary>Puts that are under way take no room, so several get the last key.</summary>
+    KeysUnderWayNotCounted,
+
+    /// <summary>A member refuses a put without a read index, so it judges by old keys.</summary>
+    KeyLimitWithoutReadIndex,
 }
