@@ -26,6 +26,19 @@ test("a bad edit is undone in four clicks", async ({ tab, sandbox }) => {
   expect(await valueOf(cluster, "/app/config")).toBe('{"port":80}\n');
 });
 
+test("the buttons that undo an edit leave room for a long key", async ({ tab, scratch: { cluster } }) => {
+  const key = "/wide/configmaps/kube-system/extension-apiserver-authentication";
+  const good = await cluster.put(key, "good");
+  await cluster.put(key, "bad");
+  await tab.open(await cluster.console("--allow-write"), `/time?a=${good}&prefix=/wide/&key=${key}`);
+  await expect(tab.link("Undo the last change…")).toBeVisible();
+  for (const width of [1280, 1024, 900, phone.viewport.width]) {
+    await tab.page.setViewportSize({ width, height: 800 });
+    const title = await tab.page.getByRole("heading", { name: key }).boundingBox();
+    expect(title?.width, `at ${width} pixels`).toBeGreaterThan(150);
+  }
+});
+
 test("a revert leaves rows that are deselected, new or changed since", async ({ tab, scratch: { cluster } }) => {
   const keys = ["a", "b", "c", "d"].map((name) => `/undo/${name}`);
   await cluster.putAll(keys, "good");
