@@ -8,6 +8,7 @@ namespace Netcd.Conformance;
 /// <summary>
 /// Go etcd and netcd serve the same data directory in turn. No data is lost, and all answers are equal.
 /// </summary>
+[Trait(TestGroup.Name, TestGroup.Smoke)]
 public sealed class SwapTests(ITestOutputHelper output)
 {
     private const int RoundsDefault = 20;

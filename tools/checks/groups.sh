@@ -1,11 +1,13 @@
 # shellcheck shell=bash
 # For ./test: what each group runs. tests/README.md describes them.
-: "${peers:?}" "${chosen:=}"
+: "${peers:?}" "${chosen:=}" "${part:=}" "${changed_classes:=}"
 
-# The folders of tests/Netcd.Conformance that have a group of their own. The group "conformance" has all others.
-declare -A folder_of=([kubernetes]=Kubernetes [packages]=Packages [backups]=Backups [releases]=Releases [manual]=Docs)
-program_groups=(kubernetes packages backups releases manual conformance)
-all_groups=(core lint slow nuget simulation console benchmarks "${program_groups[@]}")
+# The folders and classes of tests/Netcd.Conformance that have a group of their own. The group "conformance" has all others.
+declare -A tests_of=(
+  [kubernetes]=Kubernetes [packages]=Packages [backups]=Backups [releases]=Releases [manual]=Docs [drills]=Setup.DrillTests
+)
+program_groups=(kubernetes packages backups releases manual drills conformance)
+all_groups=(core lint slow nuget simulation console benchmarks smoke "${program_groups[@]}")
 
 unit_projects=(--without=tests/{Netcd.Conformance,dotnet/Netcd.NuGet.Tests,Netcd.Simulation.Tests})
 simulator=tests/Netcd.Simulation/bin/Release/net10.0/Netcd.Simulation
@@ -18,7 +20,7 @@ wants() { # group...: whether any of them is chosen
 }
 
 wants_all() { [ "$chosen" = "${all_groups[*]}" ]; }
-wants_programs() { wants console benchmarks "${program_groups[@]}"; }
+wants_programs() { wants console benchmarks smoke "${program_groups[@]}"; }
 
 run_groups() { # group...: runs those that are chosen
   local group
@@ -76,16 +78,12 @@ group_lint() {
   fi
 }
 
+# Its tests of whole programs are in run_program_groups. The group "simulation" has these seeds too.
+group_smoke() { wants simulation || simulate 21 280; }
+
 group_simulation() {
-  local commit
   check 40m "build with planted faults" tests/plants build || return
   run_tests simulation tests/Netcd.Simulation.Tests
-  # Each commit tries other seeds, and the same ones each time.
-  if commit=$(git rev-parse --verify --quiet HEAD 2> /dev/null); then
-    simulate $((16#${commit:0:7} + 1001)) 50
-  else
-    lack "seeds from the commit" "they need a git checkout"
-  fi
 }
 
 group_console() {
@@ -125,15 +123,14 @@ group_benchmarks() {
 
 # These groups run in one process, so that the tests of one fill the waits of another.
 run_program_groups() {
-  local group any='' none=''
-  wants "${program_groups[@]}" || return 0
-  for group in "${!folder_of[@]}"; do
-    if wants "$group"; then
-      any+="|FullyQualifiedName~Netcd.Conformance.${folder_of[$group]}."
-    else
-      none+="&FullyQualifiedName!~Netcd.Conformance.${folder_of[$group]}."
-    fi
+  local group class any='' rest='Group!=core' share=${part:+Part=$part}
+  wants smoke "${program_groups[@]}" || return 0
+  if wants smoke; then any+='|Group=smoke'; fi
+  for group in "${!tests_of[@]}"; do
+    if wants "$group"; then any+="|FullyQualifiedName~Netcd.Conformance.${tests_of[$group]}."; fi
+    rest+="&FullyQualifiedName!~Netcd.Conformance.${tests_of[$group]}."
   done
-  if wants conformance; then any="Group!=core$none"; fi
+  for class in $changed_classes; do share+="|FullyQualifiedName~$class."; done
+  if wants conformance; then any+="|($rest${share:+&($share)})"; fi
   run_tests programs "--filter=${any#|}" --slowest=10 tests/Netcd.Conformance
 }

@@ -52,16 +52,18 @@ fetch_for_build() { # the build embeds the console's pages
   if has npm; then download 10m "libraries of the console" console/build --with-checks; fi
 }
 
+wants_kubernetes() { wants smoke kubernetes packages conformance; }
+
 fetch_for_tests() {
   if has apt-get && { wants slow || wants_programs; }; then download 15m "real etcd" tools/get-peers; fi
   if has apt-get && wants packages; then download 10m "libraries of the images" packaging/images/get-base; fi
   if wants conformance; then download 10m "clients" tools/get-clients --no-install; fi
   if ! has micromamba; then
-    if wants kubernetes packages && [ ! -d "$peers/kubernetes" ]; then lack "Kubernetes" "micromamba is missing"; fi
+    if wants_kubernetes && [ ! -d "$peers/kubernetes" ]; then lack "Kubernetes" "micromamba is missing"; fi
     if wants backups && [ ! -d "$peers/seaweedfs" ]; then lack "S3 server" "micromamba is missing"; fi
     return 0
   fi
-  if wants kubernetes packages; then download 15m "Kubernetes" tools/get-kubernetes "$peers/kubernetes"; fi
+  if wants_kubernetes; then download 15m "Kubernetes" tools/get-kubernetes "$peers/kubernetes"; fi
   if wants backups; then download 10m "S3 server" tools/from-conda "$peers/seaweedfs" seaweedfs=4.18; fi
   if wants lint conformance; then
     download 10m "linters" tools/from-conda "$peers/linters" shellcheck=0.11.0 ruff=0.16.9 mypy=2.3.0

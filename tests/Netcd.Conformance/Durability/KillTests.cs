@@ -10,6 +10,7 @@ namespace Netcd.Conformance.Durability;
 /// Sends SIGKILL at random moments under writes, watches, leases, compactions and defragmentations. Afterwards, every
 /// acknowledged write is still there, the revision has not decreased, and a watcher receives every event once.
 /// </summary>
+[Trait(TestGroup.Name, TestGroup.Smoke)]
 public sealed class KillTests(ITestOutputHelper output)
 {
     private const int KillsDefault = 40;

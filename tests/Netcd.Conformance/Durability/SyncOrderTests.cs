@@ -6,6 +6,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.Durability;
 
 /// <summary><c>kill -9</c> cannot reveal a missing sync, because the kernel keeps what was written. A trace can.</summary>
+[Trait(TestGroup.Name, TestGroup.Smoke)]
 public sealed class SyncOrderTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Netcd.TestKit;
 namespace Netcd.Conformance.Kubernetes;
 
 /// <summary>A Kubernetes control plane works on netcd.</summary>
+[Trait(TestGroup.Name, TestGroup.Smoke)]
 public sealed partial class ControlPlaneTests(SharedControlPlane shared) : IClassFixture<SharedControlPlane>
 {
     private const string Demo = "--namespace=demo";

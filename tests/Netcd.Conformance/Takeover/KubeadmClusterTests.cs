@@ -1,6 +1,7 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Cluster.Load;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Takeover;
 
@@ -8,6 +9,7 @@ namespace Netcd.Conformance.Takeover;
 /// A cluster as kubeadm creates it with etcd 3.5.16: with mutual TLS, and each further control plane joins as a
 /// learner. During writes, its members are replaced by netcd one by one, and then by the newest etcd 3.5.
 /// </summary>
+[Trait(TestGroup.Name, TestGroup.Smoke)]
 public sealed class KubeadmClusterTests
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);

@@ -22,6 +22,9 @@ public sealed class LeavingOutFramework(IMessageSink diagnostics) : XunitTestFra
             : null;
     }
 
+    protected override ITestFrameworkDiscoverer CreateDiscoverer(IAssemblyInfo assemblyInfo) =>
+        new TestParts(assemblyInfo, SourceInformationProvider, DiagnosticMessageSink);
+
     protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName)
     {
         UserSettings.Drop();
