@@ -27,8 +27,8 @@ internal sealed class LogDamages(World world, Prng prng)
     // The end of each candidate's log, as it has stated it.
     private readonly Dictionary<(MemberId Candidate, Term Term), (ulong Term, ulong Index)> _requests = [];
 
-    // Those that have not started since.
-    private readonly HashSet<Machine> _hasWrongLength = [];
+    // The right byte of each machine that has not started since.
+    private readonly Dictionary<Machine, (string Path, int Offset, byte Right)> _wrongLengths = [];
 
     // The machine whose log has lost entries and is not complete again, and the bytes that it must keep.
     private Machine? _damaged;
@@ -43,6 +43,22 @@ internal sealed class LogDamages(World world, Prng prng)
     /// <summary>Whether a machine's log lacks entries, or did so not long ago.</summary>
     public bool HasLostEntries(Machine machine) => machine == _damaged;
 
+    /// <summary>Reads a machine's synced log as a sound reader must: a damaged length hides no record.</summary>
+    public DurableLog LogOf(Machine machine)
+    {
+        var disk = machine.Disk.CrashKeepNothing();
+        if (_wrongLengths.TryGetValue(machine, out var wrong) && disk.FileExists(wrong.Path))
+        {
+            using var file = disk.Open(wrong.Path, DiskOpenMode.ReadWrite);
+            file.Write(wrong.Offset, [wrong.Right]);
+            file.SyncData();
+        }
+
+        var log = new DurableLog(disk);
+        log.CatchUp();
+        return log;
+    }
+
     public bool AreLogsWhole()
     {
         _damaged = _kept is null && _damaged?.Disk.CrashKeepNothing().FileExists(Mark) == false ? null : _damaged;
@@ -52,7 +68,7 @@ internal sealed class LogDamages(World world, Prng prng)
     public void BeforeStart(Machine machine)
     {
         if (world.HealedAt is not null || !prng.Percent(_percent) || !machine.Disk.DirectoryExists(Folder) || machine == _damaged
-            || _hasWrongLength.Contains(machine) || machine.Disk.List(Folder).Where(static name => name.EndsWith(".wal", StringComparison.Ordinal)).Max(StringComparer.Ordinal) is not { } last)
+            || _wrongLengths.ContainsKey(machine) || machine.Disk.List(Folder).Where(static name => name.EndsWith(".wal", StringComparison.Ordinal)).Max(StringComparer.Ordinal) is not { } last)
         {
             return;
         }
@@ -63,9 +79,9 @@ internal sealed class LogDamages(World world, Prng prng)
         if (prng.Percent(30) && records.Count > 0)
         {
             var at = prng.Pick(records).Offset + prng.Next(Frame.HeaderBytes);
+            _wrongLengths[machine] = (path, at, bytes[at]);
             bytes[at] ^= (byte)(1 << prng.Next(8));
             Write(machine, path, bytes, $"a bit of the length at {at}");
-            _hasWrongLength.Add(machine);
             world.Tally.Add("damaged lengths");
         }
         else if (MayLoseEntries() && PickSector(records) is { } sector && bytes.AsSpan(sector, Frame.SectorBytes).ContainsAnyExcept((byte)0))
@@ -142,7 +158,7 @@ internal sealed class LogDamages(World world, Prng prng)
     private void CheckStart(MemberRun run)
     {
         var (machine, abstains) = (run.Machine, run.Member.RaftLoop.Node.LacksLostEntries);
-        _hasWrongLength.Remove(machine);
+        _wrongLengths.Remove(machine);
         if (abstains && machine != _damaged)
         {
             world.Fail("damaged log", $"{machine.Name} takes a torn write for damage");

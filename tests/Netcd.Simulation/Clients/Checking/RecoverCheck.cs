@@ -33,7 +33,7 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
     private static readonly DataLayout Layout = new("/data", null);
 
     private readonly Dictionary<LogIndex, Term> _committed = [];
-    private (string Name, SimDisk Disk)? _survivor;
+    private (string Name, SimDisk Disk, DurableLog Log)? _survivor;
     private SimDisk? _recovered;
 
     public void Start()
@@ -48,7 +48,7 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
     /// <summary>Runs when the model has all entries that the copy can have.</summary>
     public Task FinishAsync()
     {
-        if (_survivor is var (name, disk) && FindFault(name, disk) is { } fault)
+        if (_survivor is var (name, disk, log) && FindFault(name, disk, log) is { } fault)
         {
             world.Fail("recover", $"from the data of {name}: {fault}");
         }
@@ -86,14 +86,14 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
         if (machines.Count > 0 && prng.Pick(machines) is var machine && machine.Disk.CrashKeepNothing() is var disk
             && Wal.WriteAheadLog.Exists(disk, Layout.Wal))
         {
-            _survivor = (machine.Name, disk);
+            _survivor = (machine.Name, disk, world.LogDamages.LogOf(machine));
         }
     }
 
     private MemberRecovery Recovery(SimDisk disk) =>
         new(new OfflineTools(disk) { Time = new TestKit.ManualTime() }, Layout.Root, null) { Segments = world.Setup.Options.Wal };
 
-    private string? FindFault(string name, SimDisk source)
+    private string? FindFault(string name, SimDisk source, DurableLog log)
     {
         var before = Recovery(source).Read();
         if (before is { IsAlone: true } or { Self: null })
@@ -108,7 +108,7 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
         var result = Recovery(whole).Run(NewId(), CancellationToken.None);
         var steps = whole.Changes - first;
         var expected = Read(whole = whole.CrashKeepNothing());
-        var fault = CompareWithModel(source, result.Revision, expected);
+        var fault = CompareWithModel(source, log, result.Revision, expected);
         _recovered = whole.Kill();
         fault ??= CheckUndo(source, whole);
         var isExhaustive = prng.Next(ExhaustiveShare) == 0;
@@ -189,10 +189,8 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
     }
 
     // Entries that were never committed may follow the last committed one, and the model does not have those.
-    private string? CompareWithModel(SimDisk source, long revision, Expected found)
+    private string? CompareWithModel(SimDisk source, DurableLog log, long revision, Expected found)
     {
-        var log = new DurableLog(source);
-        log.CatchUp();
         var held = _committed.Where(entry => log.Has(entry.Key, entry.Value)).Select(static entry => entry.Key).DefaultIfEmpty().Max();
         var isAllCommitted = log.TermOf(held.Next) is null;
         var last = model[(int)Math.Max(held.Value, BackendFile.Check(source.Kill(), Layout.Database).Value)].Revision;
