@@ -24,10 +24,10 @@ internal sealed record SimulatorOutput(int Status, string Text, string Errors)
         RunAsync(Program, arguments, processors, cpuSecondsMax);
 
     /// <summary>Runs the simulator that has the planted faults.</summary>
-    public static async Task<SimulatorOutput> RunPlantedAsync(string arguments)
+    public static async Task<SimulatorOutput> RunPlantedAsync(string arguments, int? cpuSecondsMax = null)
     {
         (await PlantedBuild.Value).With(0);
-        return await RunAsync($"artifacts/planted/{Program}", arguments, processors: null, cpuSecondsMax: null);
+        return await RunAsync($"artifacts/planted/{Program}", arguments, processors: null, cpuSecondsMax);
     }
 
     public SimulatorOutput With(int status)

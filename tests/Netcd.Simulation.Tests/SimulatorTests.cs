@@ -110,6 +110,7 @@ public sealed class SimulatorTests
     [Theory]
     [InlineData("--seed=1 --plant=AnswerBeforeSync")]
     [InlineData("--seed=1 --find-plants")]
+    [InlineData("--search=1s")]
     public async Task A_simulator_without_the_patches_refuses_to_plant(string arguments) =>
         Assert.Contains("has no planted faults", (await SimulatorOutput.RunAsync(arguments)).With(2).Errors, StringComparison.Ordinal);
 
@@ -129,6 +130,8 @@ public sealed class SimulatorTests
     [InlineData("",                        "no seed")]
     [InlineData("--seeds=5..1",            "the first seed is after the last")]
     [InlineData("--seed=x",                "'x' is not a number")]
+    [InlineData("--search=10",             "'10' is not a time")]
+    [InlineData("--search=1s --trace",     "--search does not go with")]
     [InlineData("--seed=1 --plant=Cactus", "there is no planted fault 'Cactus'")]
     public async Task A_wrong_argument_is_explained(string arguments, string text) =>
         Assert.Contains(text, (await SimulatorOutput.RunAsync(arguments)).With(2).Errors, StringComparison.Ordinal);

@@ -24,6 +24,7 @@ internal static class Program
             }
 
             return command.IsWorker ? CampaignWorker.Serve(command)
+                : command.SearchTime is { } time ? new FaultSearch(command, time).Run()
                 : command.Sought.Count > 0 ? new PlantSearch(command).Run()
                 : command.Jobs > 1 || command.StateFile is not null ? new Campaign(command).Run()
                 : new SeedBatch(command, new CapturedPool()).RunAndPrint();

@@ -4,7 +4,7 @@ namespace Netcd.Simulation.Running;
 
 /// <summary>What a range of seeds has given. The hash is the sum of their hashes, so it does not depend on the order.</summary>
 internal sealed record BatchResult(
-    ulong First, ulong Last, string Origin, ulong Hash, Dictionary<string, long> Counts, List<string> Failures)
+    ulong First, ulong Last, string Origin, ulong Hash, Dictionary<string, long> Counts, List<SeedFailure> Failures)
 {
     public static BatchResult Parse(string line) =>
         JsonSerializer.Deserialize<BatchResult>(line) ?? throw new JsonException("no result");

@@ -8,7 +8,7 @@ internal sealed class SeedBatch(SimCommand command, CapturedPool pool)
     private const int LinesShown = 60;
 
     private readonly Tally _tally = new();
-    private readonly List<string> _failures = [];
+    private readonly List<SeedFailure> _failures = [];
 
     /// <summary>Runs the seeds and prints the last line. Returns the status of the program.</summary>
     public int RunAndPrint()
@@ -65,7 +65,7 @@ internal sealed class SeedBatch(SimCommand command, CapturedPool pool)
     private void Report(World world, RunFailure failure)
     {
         var first = failure.Message.Split('\n')[0];
-        _failures.Add($"seed {world.Seed}: {failure.Check}: {first[..Math.Min(first.Length, 300)]}");
+        _failures.Add(new SeedFailure(world.Seed, failure.Check, first[..Math.Min(first.Length, 300)]));
         if (command.KeepsGoing)
         {
             Console.WriteLine(_failures[^1]);
@@ -83,6 +83,6 @@ internal sealed class SeedBatch(SimCommand command, CapturedPool pool)
         }
 
         Console.WriteLine($"seed {world.Seed} failed the check \"{failure.Check}\": {failure.Message}");
-        Console.WriteLine($"repeat it with: {string.Join(' ', ["tools/simulate", $"--seed={world.Seed}", .. command.RunOptions, "--trace"])}");
+        Console.WriteLine($"repeat it with: {command.Repeating(world.Seed)}");
     }
 }
