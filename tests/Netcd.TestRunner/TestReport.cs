@@ -30,7 +30,7 @@ internal sealed class TestReport
         var results = run.Elements(Trx + "Results").Elements().Select(one => new Result(
             Text(one, "testName"), assemblies[Text(one, "testId")].First(), Text(one, "outcome"),
             TimeSpan.Parse(one.Attribute("duration")?.Value ?? "0", CultureInfo.InvariantCulture),
-            one.Element(Trx + "Output")?.Value.Trim() ?? "", one.Descendants(Trx + "ErrorInfo").FirstOrDefault())).ToList();
+            OutputOf(one), one.Descendants(Trx + "ErrorInfo").FirstOrDefault())).ToList();
         _results.AddRange(results);
 
         // xunit also reports each failed test as an error of the run.
@@ -76,17 +76,21 @@ internal sealed class TestReport
         return failed.Count == 0;
     }
 
-    // Often only the end of a long output is kept, so the list repeats how and where each test failed.
+    // Often only the end of a long output is kept, so the list repeats how and where each test failed, and the digest of its logs.
     private static string Describe(Result result)
     {
         var details = result.Outcome == "Failed"
             ? Lines("Message").Take(8).Concat(Lines("StackTrace").Where(line => line.Contains(":line ", StringComparison.Ordinal)).Take(4))
+                .Concat(result.Output.Split('\n').TakeWhile(line => line.StartsWith("| ", StringComparison.Ordinal)))
             : [];
         return string.Join("\n      ", details.Select(line => line[..Math.Min(line.Length, LineLengthMax)]).Prepend(result.Name));
 
         string[] Lines(string element) =>
             result.Error?.Element(Trx + element)?.Value.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
     }
+
+    private static string OutputOf(XElement result) =>
+        string.Join('\n', result.Elements(Trx + "Output").Elements().Select(part => part.Value)).Trim();
 
     private static string Text(XElement? element, string attribute) => element?.Attribute(attribute)?.Value ?? "";
 

@@ -69,6 +69,25 @@ public sealed class FailureReportTests
     }
 
     [Fact]
+    public async Task A_failure_shows_the_elections_and_last_lines_of_members_of_both_programs()
+    {
+        var logs = TestLogs.Begin();
+        await using var cluster = await EtcdCluster.StartAsync(new ClusterOptions(ServerKind.Go, ServerKind.Netcd));
+        await Task.WhenAll(cluster.Members.Select(member => member.StopAsync()));
+
+        var digests = logs.Digest().Split("| log ")[1..];
+
+        Assert.Equal(2, digests.Length);
+        Assert.All(digests.Zip(cluster.Members), one =>
+        {
+            Assert.Matches($@"^\d, {one.Second.Kind}-\d+:\n(.*\n)*\|   [\d:.]{{12}} info ""raft.node: \w+ elected leader \w+ at term \d+""", one.First);
+            var last = one.Second.Server.Log.TrimEnd().Split('\n')[^1].Split("\"msg\":")[1];
+            Assert.Contains(last[..Math.Min(last.Length, 100)], one.First.TrimEnd().Split('\n')[^1], StringComparison.Ordinal);
+            Assert.InRange(one.First.Count('\n'), 6, 14);
+        });
+    }
+
+    [Fact]
     public async Task A_call_to_netcd_is_repeated_only_between_a_planned_fault_and_the_recovery()
     {
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 2));

@@ -46,6 +46,7 @@ public sealed class RunTestsScriptTests : IDisposable
     [Fact]
     public async Task The_list_of_failed_tests_says_how_and_where_each_failed()
     {
+        _output = "| log 1, m1:\n|   lost leader\nThe logs are in a folder\n| a table of the test |";
         _errorInfo = "<ErrorInfo><Message>expected 1\n0 passed, 9 failed</Message>"
             + "<StackTrace>at Library()\n  at Works() in Case.cs:line 7</StackTrace></ErrorInfo>";
         Results("", ("One", Failed), ("Two", Passed));
@@ -57,6 +58,8 @@ public sealed class RunTestsScriptTests : IDisposable
                   expected 1
                   0 passed, 9 failed
                   at Works() in Case.cs:line 7
+                  | log 1, m1:
+                  |   lost leader
             1 passed, 1 failed
             """,
             await RunAsync(exitCode: 1));

@@ -56,8 +56,8 @@ internal sealed class AssemblyRunner(
                 case ITestFailed failed:
                     var saved = logs.Save(Path.Combine(Fixtures.RepositoryRoot, "artifacts/tests/failed"), failed.Test.DisplayName);
                     return next.QueueMessage(new TestFailed(
-                        failed.Test, failed.ExecutionTime, failed.Output + saved, failed.ExceptionTypes, failed.Messages,
-                        failed.StackTraces, failed.ExceptionParentIndices));
+                        failed.Test, failed.ExecutionTime, logs.Digest() + saved + failed.Output, failed.ExceptionTypes,
+                        failed.Messages, failed.StackTraces, failed.ExceptionParentIndices));
             }
 
             return next.QueueMessage(message);

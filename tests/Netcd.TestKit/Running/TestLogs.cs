@@ -7,6 +7,7 @@ public sealed class TestLogs
 {
     private const int FileBytesMax = 4 << 20;
     private const int NameLengthMax = 150;
+    private const int DigestsMax = 16;
 
     private static readonly AsyncLocal<TestLogs?> Current = new();
 
@@ -63,6 +64,19 @@ public sealed class TestLogs
         lock (_gate)
         {
             return _logs.Exists(log => log.Read().Contains(text, StringComparison.Ordinal));
+        }
+    }
+
+    /// <summary>
+    /// Returns the elections and the last lines of the newest logs. Each line begins with a bar, by which
+    /// <c>tools/run-tests</c> finds it for its list of failures.
+    /// </summary>
+    public string Digest()
+    {
+        lock (_gate)
+        {
+            return string.Concat(_logs.Index().TakeLast(DigestsMax).SelectMany(log => LogDigest.Of(log.Item.Read())
+                .Select(line => $"|   {line}\n").Prepend($"| log {log.Index + 1}, {log.Item.Name}:\n")));
         }
     }
 
