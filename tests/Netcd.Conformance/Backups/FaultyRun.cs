@@ -44,10 +44,10 @@ internal sealed class FaultyRun(EtcdCluster cluster, BackupPlace place, ulong se
             await outage(async () =>
             {
                 await _load.RunAsync(outageTime);
+                await Eventually.MatchesAsync(() => backup.MetricAsync("failures_total{source=\"store\"}"), static failures => failures > 0);
                 await _load.CompactAsync();
             });
             await WorkAsync(backup);
-            Assert.True(await backup.MetricAsync("failures_total{source=\"store\"}") > 0);
             await Task.WhenAll(_load.RunAsync(Phase), KillSoonAsync(backup.Process.KillAsync));
             output.WriteLine(backup.Process.Log);
         }
@@ -61,7 +61,12 @@ internal sealed class FaultyRun(EtcdCluster cluster, BackupPlace place, ulong se
         }
 
         // This is the only gap: the cluster forgets changes that no backup has seen.
-        await _load.RunAsync(Phase / 2);
+        // A busy machine may write nothing in a given time, and a compaction keeps the last change.
+        for (var goal = _load.Revision + 5; _load.Revision < goal;)
+        {
+            await _load.RunAsync(Phase / 2);
+        }
+
         await _load.CompactAsync();
         await using (var backup = place.Start(Endpoints))
         {

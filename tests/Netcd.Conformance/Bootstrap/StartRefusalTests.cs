@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
@@ -113,13 +114,26 @@ public sealed partial class StartRefusalTests
             await using var cluster = await EtcdCluster.StartAsync(
                 new ClusterOptions(ServerKind.Netcd, ServerKind.Go, ServerKind.Netcd));
             var lost = cluster.Members[2];
-            await lost.KillAsync();
-            lost.LoseDisk();
             lost.Kind = kind;
-            lost.Launch();
+            await EtcdCluster.UntilAsync($"{lost} starts", () => IsRefusedWithoutDiskAsync(lost));
             Assert.Equal(1, await lost.Server.WaitForExitAsync());
             Assert.Matches("member [0-9a-f]+ has already been bootstrapped", ErrorOf(lost.Server.Log));
         }
+    }
+
+    // Both programs ask their peers for a second, and start if none has answered. No flag changes that time, so an attempt
+    // that took longer proves nothing.
+    private static async Task<bool> IsRefusedWithoutDiskAsync(ManagedMember member)
+    {
+        await member.KillAsync();
+        member.LoseDisk();
+        var clock = Stopwatch.StartNew();
+        member.Launch();
+        await Eventually.TrueAsync(() => Has("discovery failed") || Has("starting etcd server"));
+        Assert.True(Has("discovery failed") || clock.Elapsed >= TimeSpan.FromSeconds(1), "it starts without waiting for its peers");
+        return Has("discovery failed");
+
+        bool Has(string message) => member.Server.Log.Contains($"\"msg\":\"{message}\"", StringComparison.Ordinal);
     }
 
     private static async Task AssertSameRefusalAsync(string text, string[] arguments)

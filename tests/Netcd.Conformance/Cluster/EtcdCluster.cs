@@ -63,6 +63,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
             }
 
             await Task.WhenAll(cluster._members.SkipLast(options.LateMembers).Select(member => member.StartAsync()));
+            await (options.LateMembers == 0 ? cluster.WaitForVersionAsync() : Task.CompletedTask);
             await cluster.WaitHealthyAsync();
             return cluster;
         }
@@ -270,6 +271,13 @@ internal sealed class EtcdCluster : IAsyncDisposable
             // The member is no longer the leader, or did not learn in time that the other one has taken over.
         }
     }
+
+    // A leader that is elected before the last member listens sets the version 3.0, and raises it some seconds later.
+    // Until then netcd refuses new passwords. It logs the first version before it serves clients.
+    private Task WaitForVersionAsync() => UntilAsync("the cluster version stays at 3.0", () => Task.FromResult(
+        _members.Where(member => member.Kind == ServerKind.Netcd).Select(member => member.Server.Log).All(log =>
+            !log.Contains("\"cluster-version\":\"3.0\"", StringComparison.Ordinal)
+            || log.Contains("updated cluster version", StringComparison.Ordinal))));
 
     private async Task<bool> IsHealthyAsync()
     {

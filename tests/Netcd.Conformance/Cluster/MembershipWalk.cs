@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Cluster;
 
@@ -29,7 +30,8 @@ internal sealed partial class MembershipWalk : IAsyncDisposable
 
     public static async Task<IReadOnlyList<string>> RunAsync(ServerKind kind)
     {
-        var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 1));
+        // After an unplanned election, a change may time out although it is made, and the transcripts would differ.
+        var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 1) with { Flags = [ClusterOptions.SteadyLeader] });
         await using var walk = new MembershipWalk(kind, cluster);
         await walk.LearnNamesAsync(cluster.Members[0]);
         await walk.GrowOverLearnerAsync();
@@ -61,6 +63,8 @@ internal sealed partial class MembershipWalk : IAsyncDisposable
         await StartAsync(learner);
         await RecordAsync(first, "member", "list");
         await RecordAsync(first, "put", "key", "value");
+        var written = (await first.Client.StatusAsync()).Header.Revision;
+        await Eventually.EqualAsync(written, async () => (await learner.Client.StatusAsync()).Header.Revision);
         await RecordAsync(learner, "put", "key", "value");
         await RecordAsync(learner, "get", "key");
         await RecordAsync(learner, "get", "key", "--consistency=s");
@@ -105,15 +109,16 @@ internal sealed partial class MembershipWalk : IAsyncDisposable
 
     private async Task RemoveLeaderAsync()
     {
-        var leader = await _cluster.LeaderAsync();
-        await _cluster.MoveLeaderAsync(_cluster.Members[2]);
-        _transcript.Add($"# removes the leader, which is {_cluster.Members[2].Name} now");
-        leader = _cluster.Members[2];
+        var leader = _cluster.Members[2];
+        await _cluster.MoveLeaderAsync(leader);
+        _transcript.Add($"# removes the leader, which is {leader.Name} now");
         var other = _cluster.Members[0];
         _cluster.ExpectFailures();
         await RecordAsync(other, "member", "remove", IdOf(_names, leader));
         _transcript.Add($"# its process ends with {await leader.Server.WaitForExitAsync()}");
-        await _cluster.LeaderAsync();
+
+        // Any member may win the election. The later steps must remove and kill only followers.
+        await _cluster.MoveLeaderAsync(other);
         await _cluster.WaitHealthyAsync();
         await RecordAsync(other, "member", "remove", IdOf(_names, leader));
         await RecordAsync(other, "member", "list");

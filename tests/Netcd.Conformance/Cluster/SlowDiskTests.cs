@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Netcd.Conformance.Disks;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 using Xunit.Abstractions;
@@ -57,20 +58,29 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
     [Fact]
     public async Task A_stopping_member_answers_the_writes_in_progress()
     {
-        Needs.Root();
-        Needs.Programs("strace");
-        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
+        using var directory = new TemporaryDirectory();
+        using var gate = new DiskGate(directory.File("gate"));
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1) with
+        {
+            // The election timeout also lengthens that of requests, which must outlast the stall.
+            Runner = gate.Runner, Flags = ["--election-timeout=15000"],
+        });
         var member = cluster.Members[0];
-        using var tracer = await SlowDownAsync(member, cluster.PathOf("trace"));
+        gate.Stall(member);
         using var client = member.NewClient();
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var put = client.PutAsync("k", "v");
         await EtcdCluster.UntilAsync("no write is under way", async () =>
             (await http.GetStringAsync(new Uri($"{member.ClientUrl}/metrics")))
                 .Contains("\netcd_server_proposals_pending 1\n", StringComparison.Ordinal));
-        await member.Server.StopAsync();
+        var stopping = member.StopAsync();
+        await member.Server.WaitForLogAsync("received signal", TestTimeout.Limit);
+
+        // A member that did not wait for the write would have dropped it by now.
+        await Task.Delay(TimeSpan.FromMicroseconds(SyncMicroseconds));
+        gate.ResumeAll();
         Assert.Equal(2, (await put).Header.Revision);
-        await tracer.WaitForExitAsync();
+        await stopping;
     }
 
     private static async Task<Process> SlowDownAsync(ManagedMember member, string trace)
@@ -82,12 +92,23 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
                 "-f", "-qq", "-o", trace, "-e", "trace=fdatasync",
                 "-e", $"inject=fdatasync:delay_enter={SyncMicroseconds}", "-p", $"{id}",
             ]);
-        while ((await File.ReadAllTextAsync($"/proc/{id}/status")).Contains("TracerPid:\t0\n", StringComparison.Ordinal))
-        {
-            Assert.False(tracer.HasExited, "strace may not trace the member");
-            await Task.Delay(20);
-        }
 
+        // strace attaches to one thread after the other.
+        await Eventually.TrueAsync(() => tracer.HasExited || Directory.GetDirectories($"/proc/{id}/task").All(IsTraced));
+        Assert.False(tracer.HasExited, "strace may not trace the member");
         return tracer;
+    }
+
+    private static bool IsTraced(string thread)
+    {
+        try
+        {
+            return !File.ReadAllText($"{thread}/status").Contains("TracerPid:\t0\n", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            // The thread has ended.
+            return true;
+        }
     }
 }

@@ -27,7 +27,9 @@ public sealed class ClientListTests
 
         using var writer = cluster.Members[1].NewClient();
         using var stop = new CancellationTokenSource();
-        var writing = WriteAsync(writer, stop.Token);
+
+        // Clients below three requests a second are not named. One request at a time stays below that on a busy machine.
+        var writing = Task.WhenAll(Enumerable.Range(0, 32).Select(_ => WriteAsync(writer, stop.Token)));
         var members = (await CtlAsync(["clients", "--cluster", "-w", "json", .. flags])).Success
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!).ToDictionary(one => (string)one["member"]!);
         var table = (await CtlAsync(["clients", "--cluster", "--sort=lag", "--limit=1", .. flags])).Success;
@@ -98,6 +100,7 @@ public sealed class ClientListTests
         for (var i = 0; !stop.IsCancellationRequested; i++)
         {
             await client.PutAsync($"small/{i % 100}", "v");
+            await Task.Delay(50, CancellationToken.None);
         }
     }
 }

@@ -16,6 +16,9 @@ internal sealed class FolderCluster(ServerKind kind) : IAsyncDisposable
     private readonly int _peerPort = FreePorts.Take();
     private readonly Dictionary<char, EtcdServer> _servers = [];
 
+    /// <summary>Whether the members have <see cref="ClusterOptions.SteadyLeader"/>.</summary>
+    public bool HasSteadyLeader { get; init; }
+
     public string Folder => _directory.File("my cluster");
 
     public EtcdServer this[char name] => _servers[name];
@@ -51,6 +54,11 @@ internal sealed class FolderCluster(ServerKind kind) : IAsyncDisposable
         foreach (var file in Directory.GetFiles($"{Folder}/{name}").Where(path => !path.EndsWith(".unfinished", StringComparison.Ordinal)))
         {
             File.Copy(file, $"{target}/.copy", overwrite: true);
+            if (HasSteadyLeader && Path.GetFileName(file) == "etcd.yaml")
+            {
+                File.AppendAllLines($"{target}/.copy", [ClusterOptions.SteadyLeader[2..].Replace("=", ": ", StringComparison.Ordinal)]);
+            }
+
             File.Move($"{target}/.copy", $"{target}/{Path.GetFileName(file)}", overwrite: true);
         }
     }

@@ -15,7 +15,8 @@ public sealed class GuidedChangeTests(ITestOutputHelper log)
     [InlineData(ServerKind.Go)]
     public async Task A_replaced_member_growth_to_five_and_new_CAs_fail_no_request(ServerKind kind)
     {
-        await using var cluster = new FolderCluster(kind);
+        // An election loses the writes on their way to the old leader, and a busy machine can hold that up for over a second.
+        await using var cluster = new FolderCluster(kind) { HasSteadyLeader = true };
         await cluster.InitAsync("abc");
         var pause = TimeSpan.FromMilliseconds(kind == ServerKind.Go ? 40 : 5);
         await using var load = new ClientLoad(cluster.NewClient("abcde"), writers: 4, pause);

@@ -90,9 +90,11 @@ internal static class MemberSteps
         await cluster.WaitHealthyAsync();
     }
 
-    /// <summary>Removes a member, whose process then exits.</summary>
-    public static async Task RemoveAsync(ManagedMember through, ManagedMember member)
+    /// <summary>Removes a member as a follower, whose process then exits.</summary>
+    public static async Task RemoveAsync(EtcdCluster cluster, ManagedMember through, ManagedMember member)
     {
+        // A removed leader has only a second to tell the others. The last of two voters that misses it never leads again.
+        await cluster.MoveLeaderAsync(through);
         var request = new MemberRemoveRequest { ID = await IdOfAsync(through, member) };
         await through.Client.CallAsync("/etcdserverpb.Cluster/MemberRemove", request, MemberRemoveResponse.Parser);
         await member.Server.WaitForExitAsync();

@@ -38,7 +38,7 @@ public sealed class MembersOf34Tests
     {
         await using var cluster = await MemberSteps.StartAsync(Old, Old);
         await cluster.Members[0].Client.PutAsync("k", "v");
-        await MemberSteps.RemoveAsync(cluster.Members[0], cluster.Members[1]);
+        await MemberSteps.RemoveAsync(cluster, cluster.Members[0], cluster.Members[1]);
         await cluster.DropAsync(cluster.Members[1]);
         await cluster.Members[0].ReplaceAsync(ServerKind.Netcd);
         await cluster.WaitHealthyAsync();
@@ -50,7 +50,7 @@ public sealed class MembersOf34Tests
     {
         await using var cluster = await MemberSteps.StartAsync(Old, Old);
         var (first, second) = (cluster.Members[0], cluster.Members[1]);
-        await MemberSteps.RemoveAsync(first, second);
+        await MemberSteps.RemoveAsync(cluster, first, second);
         await RestoreAsync(cluster, first, token: "netcd-test");
         first.Kind = ServerKind.Go;
         second.Kind = ServerKind.Go;

@@ -122,7 +122,7 @@ public sealed class MembersOf3516Tests
         await MemberSteps.MoveAsync(cluster, second);
         if (joins)
         {
-            await MemberSteps.RemoveAsync(first, third);
+            await MemberSteps.RemoveAsync(cluster, first, third);
             await cluster.DropAsync(third);
         }
         else

@@ -21,17 +21,24 @@ public sealed class AutoDefragTests
     public async Task Members_shrink_one_at_a_time_and_the_leader_last_and_Go_etcd_reads_the_files()
     {
         await using var cluster = await EtcdCluster.StartAsync(
-            ClusterOptions.Of(ServerKind.Netcd, 3) with { Tls = true, Flags = [ClusterOptions.SteadyLeader] });
-        await RestartWithRuleAsync(cluster, cluster.Members);
-        var leader = await cluster.LeaderAsync();
-        await FillAndEmptyAsync(leader.Client, cluster.Members.Select(member => member.Client));
-        foreach (var member in cluster.Members)
+            ClusterOptions.Of(ServerKind.Netcd, 4) with { Tls = true, Flags = [ClusterOptions.SteadyLeader] });
+        var (members, absent) = (cluster.Members.SkipLast(1).ToList(), cluster.Members[^1]);
+        await RestartWithRuleAsync(cluster, members);
+        var leader = members[0];
+        await cluster.MoveLeaderAsync(leader);
+
+        // The leader yields only to followers that have applied the compaction. The absent member holds all back until they have.
+        await absent.StopAsync();
+        await FillAndEmptyAsync(leader.Client, members.Select(member => member.Client));
+        await Task.WhenAll(members.Select(member => member.Server.WaitForLogAsync("a member does not answer", Limit)));
+        await absent.StartAsync();
+        foreach (var member in members)
         {
             await member.Server.WaitForLogAsync(Finished, Limit);
             Assert.InRange((await member.Client.StatusAsync()).DbSize, 1, FilledBytes / 3);
         }
 
-        var turns = cluster.Members
+        var turns = members
             .Select(member => (Member: member, From: TimeOf(member, "starting auto defragmentation"), Until: TimeOf(member, Finished)))
             .OrderBy(turn => turn.From).ToList();
         Assert.All(turns.Zip(turns.Skip(1)), pair => Assert.True(pair.First.Until <= pair.Second.From, $"{pair} overlap"));
