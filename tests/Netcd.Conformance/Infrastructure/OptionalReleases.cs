@@ -10,7 +10,8 @@ internal static class OptionalReleases
     public static string? Released(ServerKind kind) => kind switch
     {
         ServerKind.NetcdD163c43 => Path.Combine(Programs.Peers, "netcd-d163c43"),
-        ServerKind.NetcdLastRelease => Path.Combine(Programs.Peers, "netcd-d729b865"),
+        ServerKind.Netcd020 => Path.Combine(Programs.Peers, "netcd-d729b865"),
+        ServerKind.NetcdLastRelease => Path.Combine(Programs.Peers, "netcd-96a27f5f"),
         _ => null,
     };
 

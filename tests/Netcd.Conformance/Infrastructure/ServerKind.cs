@@ -27,7 +27,10 @@ public enum ServerKind
     /// <summary>netcd as released at commit d163c43, which <c>tools/get-released</c> builds.</summary>
     NetcdD163c43,
 
-    /// <summary>The last release of netcd, which <c>tools/get-released</c> builds too.</summary>
+    /// <summary>netcd 0.2.0, the last release without checksums.</summary>
+    Netcd020,
+
+    /// <summary>The last state of netcd that must stay compatible, which <c>tools/get-released</c> builds too.</summary>
     NetcdLastRelease,
 
     /// <summary>netcd's server as <c>dotnet build</c> leaves it. It needs an installed .NET runtime.</summary>

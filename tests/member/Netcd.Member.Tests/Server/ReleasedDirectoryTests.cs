@@ -20,6 +20,7 @@ public sealed class ReleasedDirectoryTests
     [InlineData("netcd-format-4", "alice=reader", "after-etcd/data", "v37/data")]
     [InlineData("netcd-checkpoint-1", "alice=reader", "killed/data")]
     [InlineData("netcd-checkpoint-2", "alice=reader", "killed/data")]
+    [InlineData("netcd-quarantine-1", "alice=reader", "cluster/m1 cluster/m2")]
     public void Every_member_has_all_its_data_and_continues_each_key(
         string fixture, string users, params string[] clusters)
     {

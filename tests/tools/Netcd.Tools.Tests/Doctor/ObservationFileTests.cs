@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.TestKit;
 
 namespace Netcd.Doctor.Tests;
 
@@ -20,6 +21,27 @@ public sealed class ObservationFileTests
         reason,
         Assert.Throws<FormatException>(() => ObservationFile.Read(Encoding.UTF8.GetBytes(text))).Message,
         StringComparison.Ordinal);
+
+    [Fact]
+    public void A_file_of_a_release_loses_no_value_and_gives_the_same_findings()
+    {
+        var saved = File.ReadAllBytes(Fixtures.Path("doctor/observations-1-netcd.json"));
+
+        var observations = ObservationFile.Read(saved);
+        var diagnosis = ClusterDoctor.Judge(observations, CommandText.Plain);
+
+        Assert.Empty(Values(JsonNode.Parse(saved)).Except(Values(JsonNode.Parse(ObservationFile.Write(observations)))));
+        Assert.Equal(
+            ["Critical damaged-member", "Warning key-limit", "Warning open-peer-port", "Note damaged-disk"],
+            diagnosis.Findings.Concat(diagnosis.Notes).Select(finding => $"{finding.Severity} {finding.Rule}"));
+
+        static IEnumerable<string> Values(JsonNode? node) => node switch
+        {
+            JsonObject fields => fields.SelectMany(field => Values(field.Value)),
+            JsonArray items => items.SelectMany(Values),
+            _ => node is null ? [] : [$"{node.GetPath()}={node.ToJsonString()}"],
+        };
+    }
 
     [Fact]
     public void A_file_that_an_editor_saved_in_another_encoding_opens()

@@ -33,7 +33,7 @@ internal sealed class ObservedCluster
 
     private ObservedCluster(Observations observations) => Observations = observations;
 
-    public static byte[] SavedFile => File.ReadAllBytes(Fixtures.Path("doctor-observations-1.json"));
+    public static byte[] SavedFile => File.ReadAllBytes(Fixtures.Path("doctor/observations-1-etcd.json"));
 
     public Observations Observations { get; }
 

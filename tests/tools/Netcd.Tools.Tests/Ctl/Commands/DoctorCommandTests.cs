@@ -6,7 +6,7 @@ namespace Netcd.Ctl.Tests.Commands;
 
 public sealed class DoctorCommandTests : IDisposable
 {
-    private static readonly string Saved = Fixtures.Path("doctor-observations-1.json");
+    private static readonly string Saved = Fixtures.Path("doctor/observations-1-etcd.json");
 
     private readonly TemporaryDirectory _directory = new();
 
