@@ -51,7 +51,8 @@ public sealed class SearchTests
             Assert.Contains($"failed the check {group["check"].Value}", again.Text, StringComparison.Ordinal);
         }
 
-        // These seeds fail without the canary too.
+        // These seeds fail without the canary too, and count although they lie beyond the range.
+        Assert.InRange(search.Count("failed"), 9, 100);
         Assert.Contains("was NOT found", search.Text, StringComparison.Ordinal);
     }
 

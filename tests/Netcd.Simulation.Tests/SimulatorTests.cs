@@ -131,6 +131,7 @@ public sealed class SimulatorTests
     [InlineData("--seeds=5..1",            "the first seed is after the last")]
     [InlineData("--seed=x",                "'x' is not a number")]
     [InlineData("--search=10",             "'10' is not a time")]
+    [InlineData("--canary=AnswerBeforeSync", "--canary needs --search")]
     [InlineData("--search=1s --trace",     "--search does not go with")]
     [InlineData("--seed=1 --plant=Cactus", "there is no planted fault 'Cactus'")]
     public async Task A_wrong_argument_is_explained(string arguments, string text) =>

@@ -33,7 +33,7 @@ internal sealed class CampaignWorker(IEnumerable<string> options) : IDisposable
     public BatchResult? Run(ulong first, ulong last, List<string> lines)
     {
         var seed = first;
-        _process.StandardInput.WriteLine($"{first} {last}");
+        Tell(input => input.WriteLine($"{first} {last}"));
         using var watchdog = new Timer(_ => _process.Kill(), null, SeedTimeMax, Timeout.InfiniteTimeSpan);
         while (_process.StandardOutput.ReadLine() is { } line)
         {
@@ -60,8 +60,20 @@ internal sealed class CampaignWorker(IEnumerable<string> options) : IDisposable
 
     public void Dispose()
     {
-        _process.StandardInput.Close();
+        Tell(static input => input.Close());
         _process.WaitForExit();
         _process.Dispose();
+    }
+
+    private void Tell(Action<StreamWriter> write)
+    {
+        try
+        {
+            write(_process.StandardInput);
+        }
+        catch (IOException)
+        {
+            // The process has ended between two parts. The end of its output shows that.
+        }
     }
 }

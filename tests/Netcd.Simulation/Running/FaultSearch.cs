@@ -25,11 +25,18 @@ internal sealed class FaultSearch(SimCommand command, TimeSpan time)
     public int Run()
     {
         Console.WriteLine($"searching from seed {command.First} for {time.TotalSeconds} s on {command.Jobs} processes");
+
+        // Read now, before a build can replace the files.
+        _ = command.Origin;
         _clock.Start();
         var workers = Enumerable.Range(0, command.Jobs).Select(_ => new Thread(Work)).ToList();
         workers.ForEach(static worker => worker.Start());
-        var proof = FindCanary();
+        var proof = FindCanary(out var tried);
         workers.ForEach(static worker => worker.Join());
+
+        // The canary may have gone beyond the seeds of a short search.
+        _failures.AddRange(tried.Where(failure => failure.Seed >= _next));
+        _tally.Add(Tally.Failures, _failures.Count - _tally[Tally.Failures]);
         PrintGroups();
         Console.WriteLine(proof is null
             ? $"the canary {command.Canary} was NOT found, so this search may be blind"
@@ -40,9 +47,10 @@ internal sealed class FaultSearch(SimCommand command, TimeSpan time)
 
     private static CampaignWorker StartWorker(SimCommand options) => new([.. options.RunOptions, "--keep-going"]);
 
-    // A seed that also fails without the canary proves nothing.
-    private SeedFailure? FindCanary()
+    // A seed that also fails without the canary proves nothing, and is a finding of its own.
+    private SeedFailure? FindCanary(out List<SeedFailure> findings)
     {
+        findings = [];
         using var planted = StartWorker(command with { Plant = command.Canary });
         using var plain = StartWorker(command);
         for (var seed = command.First; seed < command.First + CanarySeedsMax; seed++)
@@ -58,6 +66,8 @@ internal sealed class FaultSearch(SimCommand command, TimeSpan time)
             {
                 return failure;
             }
+
+            findings.AddRange(without.Failures);
         }
 
         return null;
@@ -89,10 +99,15 @@ internal sealed class FaultSearch(SimCommand command, TimeSpan time)
     {
         var lines = new List<string>();
         var result = worker.Run(seed, seed, lines);
+        if (result is not null && result.Origin != command.Origin)
+        {
+            result = result with { Failures = [new SeedFailure(seed, "process", "the code has changed during the search")] };
+        }
+
         lock (_gate)
         {
             _hash += result?.Hash ?? 0;
-            foreach (var (name, count) in result?.Counts ?? new(StringComparer.Ordinal) { [Tally.Seeds] = 1, [Tally.Failures] = 1 })
+            foreach (var (name, count) in result?.Counts ?? new(StringComparer.Ordinal) { [Tally.Seeds] = 1 })
             {
                 _tally.Add(name, count);
             }

@@ -4,9 +4,3 @@ namespace Netcd.Simulation.Running;
 /// <param name="Check">The check's short name, the same for all failures of one kind.</param>
 /// <param name="Message">What was expected, and what happened.</param>
 internal sealed record RunFailure(string Check, string Message);
-
-/// <summary>A failed seed, with the first line of its message.</summary>
-internal sealed record SeedFailure(ulong Seed, string Check, string Message)
-{
-    public override string ToString() => $"seed {Seed}: {Check}: {Message}";
-}

@@ -80,6 +80,11 @@ internal sealed record SimCommand
             throw new FormatException("--search does not go with --find-plants, --state, --trace or --crash-states");
         }
 
+        if (command.SearchTime is null && arguments.Any(static argument => argument.StartsWith("--canary=", StringComparison.Ordinal)))
+        {
+            throw new FormatException("--canary needs --search");
+        }
+
         if (command is { Sought.Count: 0, IsWorker: false, SearchTime: null } && !arguments.Any(static argument => argument.StartsWith("--seed", StringComparison.Ordinal)))
         {
             throw new FormatException("no seed");
