@@ -12,11 +12,11 @@ conformance=tests/Netcd.Conformance
 declare -A own_folders=(
   [slow]="tests/base tests/member tests/network tests/tools tests/dotnet"
   [nuget]="src/dotnet packaging/nuget tests/dotnet/Netcd.NuGet.Tests"
-  [simulation]="tests/Netcd.Simulation tests/Netcd.Simulation.Tests tests/plants"
+  [simulation]="tests/Netcd.Simulation tests/Netcd.Simulation.Tests tests/plants tools/simulate"
   [console]="console src/tools/Netcd.WebConsole"
   [benchmarks]="bench"
   [kubernetes]="$conformance/Kubernetes"
-  [packages]="$conformance/Packages packaging package"
+  [packages]="$conformance/Packages packaging package publish"
   [backups]="$conformance/Backups src/tools/Netcd.Backup src/tools/Netcd.Recording"
   [releases]="$conformance/Releases tools/get-released"
   [manual]="$conformance/Docs docs README.md"
@@ -55,10 +55,13 @@ changed_since() { # time in seconds; prints the files of later commits, and thos
 }
 
 # The group "conformance" is too large to run for one file. A changed file selects the classes in its folder that name it.
+# If none does, as with a transcript, it selects all classes in the nearest folder that has some.
 classes_that_use() {
-  local file
+  local file folder
   grep "^$conformance/" | while read -r file; do
-    grep -lswF -- "$(basename "$file" .cs)" "$(dirname "$file")"/*Tests.cs
+    folder=$(dirname "$file")
+    until [[ $folder != "$conformance"/*/* ]] || compgen -G "$folder/*Tests.cs" > /dev/null; do folder=$(dirname "$folder"); done
+    grep -lswF -- "$(basename "$file" .cs)" "$folder"/*Tests.cs || compgen -G "$folder/*Tests.cs"
   done | sed 's|^tests/||; s|\.cs$||; s|/|.|g' | sort -u | xargs
 }
 

@@ -93,6 +93,7 @@ public sealed class PartsScriptTests : IDisposable
         var lines = await RunAsync($"""
             git init -q; tests=tests/Netcd.Conformance/Auth
             commit 1700000000 $tests/UserTests.cs 'class UserTests Helper'; commit 1700000000 $tests/OtherTests.cs 'class OtherTests Helpers'
+            commit 1700000000 $tests/../Ctl/ScriptTests.cs; commit {Now} $tests/../Ctl/Scripts/get.txt
             commit {Now} $tests/Helper.cs; echo 'class NewTests' > $tests/NewTests.cs; mkdir docs; touch docs/page.md
             choose_for_ci; print_choice; print_postponed; run_program_groups
             """);
@@ -100,7 +101,7 @@ public sealed class PartsScriptTests : IDisposable
         Assert.Equal(
             """
             == part 4 of 5; groups: core lint smoke packages manual conformance
-            == changed classes: Auth.NewTests Auth.UserTests
+            == changed classes: Auth.NewTests Auth.UserTests Ctl.ScriptTests
             == postponed, with the command that runs it:
                ./test --part=1   slow, nuget, kubernetes, a fifth of conformance
                ./test --part=2   simulation, a fifth of conformance
