@@ -275,7 +275,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
     // A leader that is elected before the last member listens sets the version 3.0, and raises it some seconds later.
     // Until then netcd refuses new passwords. It logs the first version before it serves clients.
     private Task WaitForVersionAsync() => UntilAsync("the cluster version stays at 3.0", () => Task.FromResult(
-        _members.Where(member => member.Kind == ServerKind.Netcd).Select(member => member.Server.Log).All(log =>
+        _members.Where(member => member.Kind is ServerKind.Netcd or ServerKind.NetcdBuilt).Select(member => member.Server.Log).All(log =>
             !log.Contains("\"cluster-version\":\"3.0\"", StringComparison.Ordinal)
             || log.Contains("updated cluster version", StringComparison.Ordinal))));
 
