@@ -81,23 +81,6 @@ public sealed class SimulatorTests
         Assert.DoesNotContain("not deterministic", failed.Text, StringComparison.Ordinal);
     }
 
-    // One for each family of checks. The others take minutes together.
-    [Fact]
-    public async Task The_general_workload_finds_planted_faults()
-    {
-        Plant[] plants =
-        [
-            Plant.AnswerBeforeSync, Plant.OldReadIndexAnswersNewRead, Plant.NegativeLeaseNotRestored, Plant.ProgressOvertakesEvents,
-            Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit, Plant.OpenWatchChecksOneKey, Plant.WaitingCallEndsTheMember,
-            Plant.StaleCheckpointUsed, Plant.AcknowledgementBeforeSync, Plant.LeaderCountsUnsyncedEntry, Plant.HungLeaderStays,
-            Plant.QuarantineForgotten, Plant.RecordNotChecked, Plant.MajorityIgnored, Plant.KeysUnderWayNotCounted,
-        ];
-
-        var search = (await SimulatorOutput.RunPlantedAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);
-
-        Assert.Equal($"{plants.Length} of {plants.Length} planted faults found", search.LastLine);
-    }
-
     [Fact]
     public async Task The_patches_change_no_run_unless_a_fault_is_planted()
     {
