@@ -2,9 +2,9 @@
 # For ./test: what each group runs. tests/README.md describes them.
 : "${peers:?}" "${chosen:=}" "${part:=}" "${changed_classes:=}"
 
-# The folders and classes of tests/Netcd.Conformance that have a group of their own. The group "conformance" has all others.
-declare -A tests_of=(
-  [kubernetes]=Kubernetes [packages]=Packages [backups]=Backups [releases]=Releases [manual]=Docs [drills]=Setup.DrillTests
+# The folders of tests/Netcd.Conformance that have a group of their own. The group "conformance" has all others.
+declare -A folder_of=(
+  [kubernetes]=Kubernetes [packages]=Packages [backups]=Backups [releases]=Releases [manual]=Docs [drills]=Drills
 )
 program_groups=(kubernetes packages backups releases manual drills conformance)
 all_groups=(core lint slow nuget simulation console benchmarks smoke "${program_groups[@]}")
@@ -126,9 +126,9 @@ run_program_groups() {
   local group class any='' rest='Group!=core' share=${part:+Part=$part}
   wants smoke "${program_groups[@]}" || return 0
   if wants smoke; then any+='|Group=smoke'; fi
-  for group in "${!tests_of[@]}"; do
-    if wants "$group"; then any+="|FullyQualifiedName~Netcd.Conformance.${tests_of[$group]}."; fi
-    rest+="&FullyQualifiedName!~Netcd.Conformance.${tests_of[$group]}."
+  for group in "${!folder_of[@]}"; do
+    if wants "$group"; then any+="|FullyQualifiedName~Netcd.Conformance.${folder_of[$group]}."; fi
+    rest+="&FullyQualifiedName!~Netcd.Conformance.${folder_of[$group]}."
   done
   for class in $changed_classes; do share+="|FullyQualifiedName~$class."; done
   if wants conformance; then any+="|($rest${share:+&($share)})"; fi

@@ -20,7 +20,7 @@ declare -A own_folders=(
   [backups]="$conformance/Backups src/tools/Netcd.Backup src/tools/Netcd.Recording"
   [releases]="$conformance/Releases tools/get-released"
   [manual]="$conformance/Docs docs README.md"
-  [drills]="$conformance/Setup/DrillTests.cs tests/drills"
+  [drills]="$conformance/Drills tests/drills"
 )
 
 choose_part() { # number
