@@ -52,7 +52,7 @@ public sealed class SearchTests
         }
 
         // These seeds fail without the canary too, and count although they lie beyond the range.
-        Assert.InRange(search.Count("failed"), 9, 100);
+        Assert.InRange(search.Count("failed"), 9, search.Count("seeds"));
         Assert.Contains("was NOT found", search.Text, StringComparison.Ordinal);
     }
 
@@ -63,5 +63,15 @@ public sealed class SearchTests
 
         Assert.Matches("== \\d+ failed the check \"process\"\n   seed \\d+: .*hung or ended its process", search.Text);
         Assert.Equal(12, search.Count("seeds"));
+    }
+
+    [Fact]
+    public async Task A_search_names_the_seed_that_has_ended_the_process_of_its_canary()
+    {
+        var arguments = $"--search=1h --seeds=1..1 --members=1 --canary={Plant.FormerLeaderConfirmsRead}";
+
+        var search = (await SimulatorOutput.RunPlantedAsync(arguments, cpuSecondsMax: 2)).With(1);
+
+        Assert.Matches("while the canary was sought, seed \\d+ hung or ended its process", search.Text);
     }
 }

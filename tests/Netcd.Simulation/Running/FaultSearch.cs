@@ -25,9 +25,6 @@ internal sealed class FaultSearch(SimCommand command, TimeSpan time)
     public int Run()
     {
         Console.WriteLine($"searching from seed {command.First} for {time.TotalSeconds} s on {command.Jobs} processes");
-
-        // Read now, before a build can replace the files.
-        _ = command.Origin;
         _clock.Start();
         var workers = Enumerable.Range(0, command.Jobs).Select(_ => new Thread(Work)).ToList();
         workers.ForEach(static worker => worker.Start());
@@ -35,7 +32,9 @@ internal sealed class FaultSearch(SimCommand command, TimeSpan time)
         workers.ForEach(static worker => worker.Join());
 
         // The canary may have gone beyond the seeds of a short search.
-        _failures.AddRange(tried.Where(failure => failure.Seed >= _next));
+        tried.RemoveAll(failure => failure.Seed < _next);
+        _failures.AddRange(tried);
+        _tally.Add(Tally.Seeds, tried.Count);
         _tally.Add(Tally.Failures, _failures.Count - _tally[Tally.Failures]);
         PrintGroups();
         Console.WriteLine(proof is null
@@ -55,10 +54,12 @@ internal sealed class FaultSearch(SimCommand command, TimeSpan time)
         using var plain = StartWorker(command);
         for (var seed = command.First; seed < command.First + CanarySeedsMax; seed++)
         {
-            var with = planted.Run(seed, seed, []);
-            var without = with is { Failures: [_] } ? plain.Run(seed, seed, []) : with;
+            var lines = new List<string>();
+            var with = planted.Run(seed, seed, lines);
+            var without = with is { Failures: [_] } ? plain.Run(seed, seed, lines) : with;
             if (without is null)
             {
+                Console.WriteLine($"while the canary was sought, {lines[^1]}");
                 break;
             }
 
@@ -99,11 +100,6 @@ internal sealed class FaultSearch(SimCommand command, TimeSpan time)
     {
         var lines = new List<string>();
         var result = worker.Run(seed, seed, lines);
-        if (result is not null && result.Origin != command.Origin)
-        {
-            result = result with { Failures = [new SeedFailure(seed, "process", "the code has changed during the search")] };
-        }
-
         lock (_gate)
         {
             _hash += result?.Hash ?? 0;
