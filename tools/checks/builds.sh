@@ -39,7 +39,7 @@ publish_changed() { # after a build of the programs
   [ -z "${NETCD_BIN:-}" ] || return 0
   for pair in etcd:member/Netcd.Daemon etcdctl:tools/Netcd.Ctl etcdutl:tools/Netcd.Utl; do
     program=artifacts/bin/${pair%:*}
-    if [ ! -x "$program" ] ||
+    if [ ! -x "$program" ] || [ publish -nt "$program" ] ||
       [ -n "$(find "src/${pair#*:}/bin/Release/net10.0" -maxdepth 1 -name '*.dll' -newer "$program" -print -quit)" ]; then
       changed+=("${pair%:*}")
     fi

@@ -62,6 +62,8 @@ group_lint() {
   # The build runs the analyzers and the rules of code style; this adds only what they do not look at. In tests it would
   # undo the tables, whose columns are aligned by hand.
   check 40m "format" dotnet format whitespace src --folder --verify-no-changes
+  # Any change of the product can break these, and only the group "simulation" builds them.
+  check 1m "patches of planted faults" tests/plants check
   for linter in shellcheck ruff mypy; do
     if [ ! -e .git ]; then
       lack $linter "it needs a git checkout"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # For ./test: the parts of --all, and what --ci takes from them. Both choices follow from git alone, so CI keeps no state.
-: "${chosen:=}" "${all_groups[*]:?}"
+: "${chosen:=}" "${strict:?}" "${all_groups[*]:?}"
 
 # Each part also has a fifth of the group "conformance": TestParts.cs gives every class a number.
 # Their count is a prime, so that one commit a day, or a week, still reaches all of them.
@@ -10,17 +10,17 @@ hours_of_changes=4
 
 conformance=tests/Netcd.Conformance
 declare -A own_folders=(
-  [slow]="tests/base tests/member tests/network tests/tools tests/dotnet"
+  [slow]="tests/base tests/member tests/network tests/tools tests/dotnet tests/Netcd.Tidy tests/plants"
   [nuget]="src/dotnet packaging/nuget tests/dotnet/Netcd.NuGet.Tests"
   [simulation]="tests/Netcd.Simulation tests/Netcd.Simulation.Tests tests/plants tools/simulate"
   [console]="console src/tools/Netcd.WebConsole"
-  [benchmarks]="bench"
+  [benchmarks]="bench tools/crash-states"
   [kubernetes]="$conformance/Kubernetes"
   [packages]="$conformance/Packages packaging package publish"
   [backups]="$conformance/Backups src/tools/Netcd.Backup src/tools/Netcd.Recording"
   [releases]="$conformance/Releases tools/get-released"
   [manual]="$conformance/Docs docs README.md"
-  [drills]="$conformance/Drills tests/drills"
+  [drills]="$conformance/Drills tests/drills src/tools/Netcd.Doctor/Results/RuleNames.cs"
 )
 
 choose_part() { # number
@@ -32,6 +32,8 @@ choose_for_ci() { # number of a part, or nothing for the one whose turn it is
   local committed files='' group folder
   if committed=$(git log -1 --format=%ct 2> /dev/null); then
     files=$(changed_since $((committed - hours_of_changes * 3600)))
+  elif [ "$strict" = yes ]; then
+    refuse "--ci --strict needs git and a checkout, to choose the tests"
   else
     echo "== Without git, nothing counts as changed, and it is always the turn of part 1."
   fi

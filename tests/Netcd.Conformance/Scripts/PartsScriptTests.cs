@@ -80,6 +80,9 @@ public sealed class PartsScriptTests : IDisposable
     [InlineData("commit $now benchmark/run; commit $now src/console",  "")]
     [InlineData("commit $now 'console/ü ä.ts'",                        " console")]
     [InlineData("commit 1700000000 console/a; git mv console/a moved", " console")]
+    [InlineData("commit $now tests/Netcd.Tidy/PlantTests.cs",          " slow")]
+    [InlineData("commit $now tests/plants",                            " slow simulation")]
+    [InlineData("commit $now tools/crash-states",                      " benchmarks")]
     public async Task Ci_adds_the_groups_whose_folders_have_changed(string change, string added)
     {
         var choice = await RunAsync($"git init -q; now={Now}; {change}; commit $now a; choose_for_ci; print_choice");
@@ -111,6 +114,22 @@ public sealed class PartsScriptTests : IDisposable
             string.Join('\n', lines[..^1]));
         Assert.Contains("&(Part=4|FullyQualifiedName~Netcd.Conformance.Auth.NewTests.|", lines[^1], StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Every_run_checks_that_the_planted_faults_still_fit_the_product() =>
+        Assert.Contains("1m patches of planted faults tests/plants check", await RunAsync("group_lint"));
+
+    [Fact]
+    public async Task A_new_rule_of_doctor_must_have_its_drill_at_once() =>
+        Assert.Equal(
+            ["== part 4 of 5; groups: core lint smoke packages drills conformance"],
+            await RunAsync($"git init -q; commit {Now} src/tools/Netcd.Doctor/Results/RuleNames.cs; choose_for_ci; print_choice"));
+
+    [Theory]
+    [InlineData("no",  "== Without git, nothing counts as changed, and it is always the turn of part 1.")]
+    [InlineData("yes", "refused: --ci --strict needs git and a checkout, to choose the tests")]
+    public async Task A_strict_run_does_not_choose_without_git(string strict, string line) =>
+        Assert.Equal([line], await RunAsync($"strict={strict}; git() {{ return 127; }}; refuse() {{ echo refused: $1; exit; }}; choose_for_ci"));
 
     [Fact]
     public async Task The_folders_of_groups_exist_and_so_does_the_class_of_each_file()
