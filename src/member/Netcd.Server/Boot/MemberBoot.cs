@@ -156,6 +156,11 @@ internal sealed class MemberBoot(MemberOptions options, Action<Exception> onFata
             : options.ForceNewCluster ? ForcedCluster.Plan(content, start, database, self, options.LearnersMax)
             : (content.State, content.Entries, null);
         state = loss.Restore(state, self);
+        if (!_damage.LacksDatabase)
+        {
+            state = StoredCommit.Restore(state, entries, database.ConsistentIndex, database.ConsistentTerm);
+        }
+
         var storage = Storage(snapshot, state, entries);
         Invariant.Check(added is null || state.Commit == storage.LastIndex, $"the start adds uncommitted entries");
         storage.AppliedConfState = history.View.Configuration;

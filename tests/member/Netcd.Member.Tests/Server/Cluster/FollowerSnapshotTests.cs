@@ -64,6 +64,33 @@ public sealed class FollowerSnapshotTests
         Assert.Equal(0, snapshots);
     }
 
+    // The power cut takes the last commit index out of the log, and leaves that entry in the database. No quorum can
+    // commit it again before the snapshots have arrived.
+    [Fact]
+    public void A_leader_after_a_power_cut_sends_the_snapshots_that_its_quorum_needs()
+    {
+        using var cluster = TestCluster.Found(5, Small);
+        var leader = cluster.Leader;
+        var others = Enumerable.Range(0, 5).Where(member => member != leader).ToArray();
+        Array.ForEach(others[..2], cluster.Stop);
+        Put(cluster, Many);
+        cluster.Pass(TimeSpan.FromSeconds(1));
+        Assert.Equal(Refusal.None, cluster.Put(leader, "last", "x").Refusal);
+        cluster.Pass(TimeSpan.FromSeconds(10));
+        var disk = cluster.DiskOf(leader).CrashKeepNothing();
+        Array.ForEach([.. others[2..], leader], cluster.Stop);
+        var stored = DatabaseOutline.Read(disk, "/data/member/snap/db")?.ConsistentIndex;
+        WriteAheadLog.ValidSnapshots(disk, "/data/member/wal", LogIndex.Zero, out var commit);
+        Assert.Equal(commit.Next, stored);
+
+        cluster.Start(leader, disk);
+        Array.ForEach(others[..2], member => cluster.Start(member));
+
+        cluster.Until(() => cluster.Running.All(member => member.Member.Ready.IsCompletedSuccessfully));
+        cluster.UntilEqual();
+        Assert.Equal("x", cluster[others[0]].Get("last"));
+    }
+
     // The log is too short for a snapshot of its own, and nobody writes any more.
     [Fact]
     public void A_follower_gets_a_snapshot_if_the_leader_cannot_read_the_first_entries_of_its_log()
