@@ -396,6 +396,8 @@ internal sealed class WatchTable(int batchesMax, int bytesMax)
             events.RemoveAt(events.Count - 1);
         }
 
+        // A reader may resume after the header's revision.
+        response.Header = new ResponseHeader(response.Header) { Revision = first > 0 ? events[^1].Kv.ModRevision : 0 };
         return rest;
     }
 

@@ -256,7 +256,7 @@ internal sealed partial class WatchNotifier : IRevisionVisitor
                 continue;
             }
 
-            if (TryDeliver(watcher, first, _notified, out var end))
+            if (TryDeliver(watcher, first, _readThrough, out var end))
             {
                 watcher.Stream.CatchUpPosition = Math.Max(watcher.Stream.CatchUpPosition, watcher.BacklogPosition);
             }

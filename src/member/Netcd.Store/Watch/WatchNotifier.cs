@@ -341,7 +341,11 @@ internal sealed partial class WatchNotifier
     /// <paramref name="end"/>, because a response with several revisions has a limit. If the watcher's stream has no
     /// room, returns false and sends nothing; the end is then the first event that the watcher misses.
     /// </summary>
-    private bool TryDeliver(Watcher watcher, int first, long headerRevision, out int end)
+    /// <remarks>
+    /// Some clients resume after the header's revision. So that is <paramref name="through"/>, up to which the group's
+    /// events are collected, only if the response has them all.
+    /// </remarks>
+    private bool TryDeliver(Watcher watcher, int first, long through, out int end)
     {
         var stream = watcher.Stream;
         if (stream.Backlog?.HasRoomFor(watcher) == false)
@@ -352,12 +356,19 @@ internal sealed partial class WatchNotifier
 
         Times.BeginResponse();
         Span<byte> head = stackalloc byte[WatchResponseHead.EventHeadBytesMax];
-        head = head[.._head.Write(head, headerRevision, Term, watcher.Id, fragment: false)];
+        head = head[.._head.Write(head, through, Term, watcher.Id, fragment: false)];
         var bytesMax = watcher.Fragment
             ? Math.Min(_options.FragmentLimitBytes - head.Length - 1, _options.ResponseBytesMax)
             : _options.ResponseBytesMax;
         ref readonly var body = ref _bodies.Get(watcher, first, bytesMax);
         end = body.End;
+        if (end < watcher.Group.Events.Count)
+        {
+            // A lower revision takes no more bytes.
+            through = _events[watcher.Group.Events[end]].Main - 1;
+            head = head[.._head.Write(head, through, Term, watcher.Id, fragment: false)];
+        }
+
         if (body.Whole is { } whole)
         {
             _sender.SendEvents(watcher, head, whole, _events[watcher.Group.Events[first]].Main);
@@ -365,7 +376,7 @@ internal sealed partial class WatchNotifier
         else if (body.Fragments is { } fragments)
         {
             var marked = new byte[WatchResponseHead.EventHeadBytesMax];
-            var length = _head.Write(marked, headerRevision, Term, watcher.Id, fragment: true);
+            var length = _head.Write(marked, through, Term, watcher.Id, fragment: true);
             _sender.SendFragments(
                 watcher, marked.AsSpan(0, length), head, fragments, _events[watcher.Group.Events[first]].Main);
         }

@@ -33,7 +33,7 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
     /// <summary>The broadcast's node in the list of its range.</summary>
     public LinkedListNode<Broadcast> Node => field ??= new LinkedListNode<Broadcast>(this);
 
-    /// <summary>The header of the members' last response.</summary>
+    /// <summary>The header with the highest revision among the members' responses.</summary>
     public ResponseHeader? Header { get; private set; }
 
     public bool IsCreated { get; private set; }
@@ -68,12 +68,12 @@ internal sealed class Broadcast(ProxyWatcher first, CancellationTokenSource stop
         }
         else if (batch.LastEventRevision > 0)
         {
-            // Do not use the header's revision, because it is ahead of the events while the members send the history.
+            // Do not use the header's revision, because it is ahead of the events while Go members send the history.
             NextRevision = Math.Max(NextRevision, batch.LastEventRevision + 1);
         }
 
-        IsCurrent = NextRevision > batch.Revision;
-        Header = batch.Response.Header;
+        Header = Header?.Revision > batch.Revision ? Header : batch.Response.Header;
+        IsCurrent = NextRevision > (Header?.Revision ?? 0);
         IsCreated = true;
     }
 

@@ -20,6 +20,14 @@ internal sealed class EventBatch(WatchResponse response) : IDisposable
     /// <summary>The revision of the last event.</summary>
     public long LastEventRevision => Response.Events.Count == 0 ? 0 : Response.Events[^1].Kv.ModRevision;
 
+    /// <summary>
+    /// The header to pass on with the events. Some clients resume after its revision, and that of a Go member is ahead
+    /// of the events while it sends a long history.
+    /// </summary>
+    public ResponseHeader? EventHeader => field ??= Revision > LastEventRevision
+        ? new ResponseHeader(Response.Header) { Revision = LastEventRevision }
+        : Response.Header;
+
     public bool IsProgress =>
         Response.Events.Count == 0 && Response is { Created: false, Canceled: false, CompactRevision: 0 }
         && Revision != 0;

@@ -94,7 +94,7 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
 
         if (batch.Encoded(NextRevision, _filter) is { } events)
         {
-            if (!output.TrySend(this, HeadOf(response), events, batch.LastEventRevision))
+            if (!output.TrySend(this, HeadOf(batch.EventHeader), events, batch.LastEventRevision))
             {
                 // The watcher's last event may be much older than this one, and compacted by the time it continues.
                 NextRevision = batch.FirstRevision(NextRevision, _filter);
@@ -162,7 +162,7 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
 
         IsCreated = true;
         LastHeader = batch.Response.Header ?? LastHeader;
-        output.Post(HeadOf(batch.Response));
+        output.Post(HeadOf(batch.Response.Header, isCreation: true));
         _answered.SetResult();
     }
 
@@ -180,13 +180,13 @@ internal sealed class ProxyWatcher(WatchOutput output, long id, WatchCreateReque
         if (request.ProgressNotify && batch.Response.WatchId >= 0)
         {
             LastHeader = batch.Response.Header;
-            output.PostProgress(this, HeadOf(batch.Response), batch.Revision);
+            output.PostProgress(this, HeadOf(batch.Response.Header), batch.Revision);
         }
 
         Progress = batch.Response.Header;
         output.Progressed?.Invoke();
     }
 
-    private byte[] HeadOf(WatchResponse response) =>
-        new WatchResponse { Header = response.Header, WatchId = Id, Created = response.Created }.ToByteArray();
+    private byte[] HeadOf(ResponseHeader? header, bool isCreation = false) =>
+        new WatchResponse { Header = header, WatchId = Id, Created = isCreation }.ToByteArray();
 }

@@ -9,9 +9,14 @@ namespace Netcd.Simulation.Clients.Watching;
 /// <summary>
 /// Checks the responses of one watch stream. Each watcher must get exactly the model's events from its start on, whole
 /// revisions at a time. That covers etcd's guarantees: ordered, unique, reliable, atomic, resumable, filtered, with the
-/// right previous values and creations. Progress is checked as a bookmark.
+/// right previous values and creations. Progress is checked as a bookmark, and so is the header of events.
 /// </summary>
-internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream)
+/// <param name="side">The clients' side of the run.</param>
+/// <param name="stream">The stream.</param>
+/// <param name="followsHeaders">
+/// Whether watchers resume after the last header, as in npm's etcd3, instead of after the last event, as in Go.
+/// </param>
+internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream, bool followsHeaders)
 {
     private const long NoId = -1;
     private const string ErrorPrefix = "rpc error: code = ";
@@ -218,10 +223,16 @@ internal sealed class WatchStreamCheck(ClientSide side, ClientCall stream)
             return;
         }
 
+        if (watcher.FirstEvent(Model.Keys, last + 1, response.Header.Revision) is { } missed)
+        {
+            Fail("watch progress", $"{watcher} gets a header of revision {response.Header.Revision}, but lacks {MessageText.Of(missed)}");
+            return;
+        }
+
         Compare(watcher, events, last);
         side.World.Tally.Add("watch events", events.Count);
         events.Clear();
-        watcher.Next = last + 1;
+        watcher.Next = (followsHeaders ? response.Header.Revision : last) + 1;
         watcher.SyncedAt = watcher.SyncedAt is not null && !message.FollowsPressure ? last : watcher.SyncedAt;
     }
 

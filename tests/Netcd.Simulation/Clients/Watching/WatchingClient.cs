@@ -14,6 +14,7 @@ internal sealed class WatchingClient(ClientSide side, SimClient client, KeyReque
     private readonly TimeSpan _interval = side.Prng.WildTime(60, 3000);
     private readonly int _breakPercent = side.Prng.Pick([0, 0, 3, 15]);
     private readonly int _progressPercent = side.Prng.Pick([0, 20, 60]);
+    private readonly bool _followsHeaders = side.Prng.Percent(50);
     private Connection? _open;
 
     private Prng Prng => side.Prng;
@@ -65,7 +66,7 @@ internal sealed class WatchingClient(ClientSide side, SimClient client, KeyReque
             : null;
         var call = client.NewCall(new WatchRequest(), link: voter);
         call.Patience = null;
-        var check = new WatchStreamCheck(side, call);
+        var check = new WatchStreamCheck(side, call, _followsHeaders);
         var open = _open = new Connection(call, new SimStreamCall(side.Network, call, check.OnMessage), check);
         side.World.Outside.Post("watch", () => _ = side.World.GuardAsync(async () =>
         {

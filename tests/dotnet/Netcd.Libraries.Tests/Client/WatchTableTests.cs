@@ -100,6 +100,19 @@ public sealed class WatchTableTests
     }
 
     [Fact]
+    public void The_header_of_a_batch_does_not_cover_the_fragments_that_are_still_to_come()
+    {
+        var watcher = Active(id: 1, revision: 10);
+        var first = Events(1, 11, 12);
+        (first.Fragment, first.Header.Revision) = (true, 14);
+        Take(first);
+        Take(Events(1, 12, 14));
+        Assert.True(watcher.TryTake(out var early));
+        Assert.True(watcher.TryTake(out var late));
+        Assert.Equal((11, 14), (early.Header.Revision, late.Header.Revision));
+    }
+
+    [Fact]
     public void A_watcher_that_falls_behind_is_parked_and_resumes_where_it_stopped()
     {
         var watcher = Active(id: 1, revision: 10);

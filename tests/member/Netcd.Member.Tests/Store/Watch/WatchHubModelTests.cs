@@ -408,7 +408,7 @@ public sealed class WatchHubModelTests
             Assert.True(response.Events.Count == 1 || !response.Fragment || response.Bytes < 300, "fragment too long");
             foreach (var seen in response.Events)
             {
-                Assert.True(seen.ModRevision > _progress, "event at or below a progress notification");
+                Assert.True(seen.ModRevision > _progress, "event at or below an earlier header");
                 Assert.True(seen.ModRevision <= response.Revision);
             }
 
@@ -417,6 +417,7 @@ public sealed class WatchHubModelTests
             _events.AddRange(response.Events);
             _lastRevision = _events[^1].ModRevision;
             _inFragments = response.Fragment;
+            _progress = _inFragments ? _progress : Math.Max(_progress, response.Revision);
         }
 
         public void CheckComplete(FakeHistory history)

@@ -132,6 +132,34 @@ public sealed class WatchHubTests : IDisposable
         Assert.Equal([12L], Run().Select(response => response.Revision));
     }
 
+    // Responses end at 1 MiB of events, at 1,000 revisions, and at 1 MiB of previous values.
+    [Theory]
+    [InlineData(300, 8000, false)]
+    [InlineData(2500, 1, false)]
+    [InlineData(40, 100_000, true)]
+    public void A_client_that_resumes_after_each_header_loses_no_event(int count, int valueBytes, bool ofDeletions)
+    {
+        var keys = Enumerable.Range(0, count).Select(number => $"k{number}").ToList();
+        keys.ForEach(key => _fixture.Write((key, new string('v', valueBytes))));
+        var (skipped, next) = ofDeletions ? (count, count + 2L) : (0, 2L);
+        keys.Take(skipped).ToList().ForEach(key => _fixture.Write((key, null)));
+        _fixture.Write(("unwatched", "1"));
+
+        var responses = new List<SeenResponse>();
+        while (next <= _fixture.History.CurrentRevision)
+        {
+            _fixture.Open(out var sink).Create(new WatchRequest
+            {
+                Key = "k"u8, RangeEnd = "l"u8, StartRevision = next, PrevKv = ofDeletions,
+            });
+            responses.Add(_fixture.Run(sink).First(response => !response.Created));
+            next = responses[^1].Revision + 1;
+        }
+
+        Assert.Equal(_fixture.History.Events[skipped..^1], responses.SelectMany(response => response.Events));
+        Assert.InRange(responses.Count, 3, 4);
+    }
+
     [Fact]
     public void The_last_fragment_of_a_long_revision_has_no_events_of_later_ones()
     {

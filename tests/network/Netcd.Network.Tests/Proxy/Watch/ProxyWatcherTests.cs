@@ -38,6 +38,31 @@ public sealed class ProxyWatcherTests
     }
 
     [Fact]
+    public void A_header_that_a_member_sends_ahead_of_its_events_is_not_passed_on()
+    {
+        var watcher = Watcher(new WatchCreateRequest { StartRevision = 5 });
+        Send(watcher, Created(2000));
+        Send(watcher, Events(2000, (5, "a"), (1004, "b")));
+        Assert.Equal([2000, 1004], _output.Taken.Select(static answer => answer.Header.Revision));
+    }
+
+    [Fact]
+    public void A_broadcast_is_not_current_before_it_has_reached_the_newest_header()
+    {
+        using var stop = new CancellationTokenSource();
+        var broadcast = new Broadcast(Watcher(new WatchCreateRequest { StartRevision = 5 }), stop);
+        var isCurrent = new List<bool>();
+        foreach (var response in new[] { Created(9), Events(6, (6, "a")), Events(9, (9, "b")) })
+        {
+            using var batch = new EventBatch(response);
+            broadcast.Advance(batch);
+            isCurrent.Add(broadcast.IsCurrent);
+        }
+
+        Assert.Equal([false, false, true], isCurrent);
+    }
+
+    [Fact]
     public void Filtered_events_are_omitted()
     {
         var request = new WatchCreateRequest { StartRevision = 1 };
