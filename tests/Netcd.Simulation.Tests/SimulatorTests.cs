@@ -19,6 +19,7 @@ public sealed class SimulatorTests
         Assert.InRange(run.Count("crash states"), 1000, long.MaxValue);
         Assert.Matches(@"\b([2-9]\d\d|\d{4,}) starts from a checkpoint\n", run.Text);
         Assert.Matches(@"\b\d{4,} watchers with a token\n", run.Text);
+        Assert.Matches(@"\b[1-9]\d* waiters that lose their rights\n", run.Text);
         Assert.Matches(@"\b[1-9]\d* recoveries cut at every step\n", run.Text);
         Assert.Matches(@"\b\d{2,} recoveries beyond the commit index\n", run.Text);
         Assert.All(["recoveries undone", "recovered starts refused", "false claims of a removal", "second foundings refused"], name => Assert.Matches($@"\b\d{{2,}} {name}\n", run.Text));

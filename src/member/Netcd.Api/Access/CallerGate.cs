@@ -31,6 +31,12 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
     /// </summary>
     public Status? Admit(AccessRule rule, in CallHead head, out CallerIdentity caller)
     {
+        if (head.Metadata is OwnAuthority)
+        {
+            caller = OwnAuthority.Identity;
+            return null;
+        }
+
         if (!member.Auth.IsEnabled || rule == AccessRule.Open)
         {
             caller = rule == AccessRule.Open ? default : ByCertificate(CommonName(head));

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Api.Access;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
@@ -28,7 +29,23 @@ internal sealed class InnerCaller(InnerMethods methods, in CallHead head)
     /// <param name="request">The transaction.</param>
     /// <param name="abandoned">Makes the call fail unless it is already proposed.</param>
     public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken abandoned = default) =>
-        CallAsync(methods.Txn, request, TxnResponse.Parser, abandoned);
+        CallAsync(methods.Txn, request, TxnResponse.Parser, abandoned: abandoned);
+
+    /// <summary>
+    /// Undoes a write of the caller. If the caller's token or permissions no longer allow that, the member does it in
+    /// its own name.
+    /// </summary>
+    public async Task UndoAsync(TxnRequest request)
+    {
+        try
+        {
+            await TxnAsync(request);
+        }
+        catch (InnerCallException problem) when (problem.Status.Code != StatusCode.Unavailable)
+        {
+            await CallAsync(methods.Txn, request, TxnResponse.Parser, OwnAuthority.Metadata);
+        }
+    }
 
     public Task<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request) =>
         CallAsync(methods.LeaseGrant, request, LeaseGrantResponse.Parser);
@@ -37,11 +54,12 @@ internal sealed class InnerCaller(InnerMethods methods, in CallHead head)
         new(methods.Watch, new CallHead(methods.Watch, 0, _metadata, _peer), request);
 
     private async Task<T> CallAsync<T>(
-        Method method, IMessage request, MessageParser<T> parser, CancellationToken abandoned = default)
+        Method method, IMessage request, MessageParser<T> parser, IMetadata? metadata = null,
+        CancellationToken abandoned = default)
         where T : IMessage<T>
     {
         var call = new InnerCall(abandoned);
-        call.Invoke(method, new CallHead(method, 0, _metadata, _peer), request.ToByteArray());
+        call.Invoke(method, new CallHead(method, 0, metadata ?? _metadata, _peer), request.ToByteArray());
         return parser.ParseFrom(await call.Answer);
     }
 }

@@ -116,7 +116,7 @@ internal sealed class KeyLine(InnerCaller caller, ByteString prefix)
     {
         try
         {
-            await caller.TxnAsync(new TxnRequest
+            await caller.UndoAsync(new TxnRequest
             {
                 Compare = { KeyCompare.CreatedAt(key, createRevision) },
                 Success = { new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key } } },
@@ -124,7 +124,8 @@ internal sealed class KeyLine(InnerCaller caller, ByteString prefix)
         }
         catch (InnerCallException)
         {
-            // The key is deleted when the lease expires.
+            // This member cannot write now, and must not try later: by then the client may have repeated its call at
+            // another member, and own the name with this key.
         }
     }
 

@@ -247,7 +247,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         }
 
         var rights = new ModelRights(model, moment, caller.Name, caller.Name.Length == 0 ? 0 : moment.Auth.Revision);
-        return rights.Admit(call.Request) ?? (admissionOnly ? null : rights.Check(call.Request));
+        return rights.Admit(call.Request) ?? (admissionOnly ? null : rights.Check(Operations.LockOperations.PutOf(call.Request) ?? call.Request));
     }
 
     private static bool IsLearner(Moment moment, ClientCall call) => moment.Members.Find(call.Link.Id) is { IsListedLearner: true, IsVoter: false };

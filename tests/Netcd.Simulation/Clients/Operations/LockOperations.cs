@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Base;
 using Netcd.Grpc;
+using Netcd.Proto.Auth;
 using Netcd.Proto.Election;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Lock;
@@ -24,6 +25,7 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
     private static readonly ByteString ElectionName = ByteString.CopyFromUtf8("x-vote");
 
     private int _open;
+    private int _waiters;
 
     private Prng Prng => side.Prng;
 
@@ -31,6 +33,14 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
 
     /// <summary>Whether a key is one of a lock or an election.</summary>
     public static bool Owns(ByteString key) => key.Span.StartsWith("x-"u8);
+
+    /// <summary>The put that a lock or a campaign makes in its caller's name; null for other requests.</summary>
+    public static PutRequest? PutOf(IMessage request) => request switch
+    {
+        LockRequest wait => new PutRequest { Key = KeyOf(wait.Name, wait.Lease) },
+        CampaignRequest wait => new PutRequest { Key = KeyOf(wait.Name, wait.Lease) },
+        _ => null,
+    };
 
     public Task LockAsync() => InBackground(LockOnceAsync);
 
@@ -58,9 +68,9 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
         .Read(new ModelRange(ByteString.CopyFrom([.. name.Span, (byte)'/']), ByteString.CopyFrom([.. name.Span, (byte)'0'])), revision)
         .MinBy(static record => record.CreateRevision);
 
-    private ClientCall NewWait(SimClient client, IMessage request, ApiMethod? method = null)
+    private ClientCall NewWait(SimClient client, IMessage request, ApiMethod? method = null, SimCaller? caller = null)
     {
-        var call = client.NewCall(request, method);
+        var call = client.NewCall(request, method, caller: caller);
         call.Patience ??= Prng.WildTime(300, 6000);
         return call;
     }
@@ -78,6 +88,40 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
     private bool WasDeleted(ByteString key, ClientCall call) => Model.AnySince(call.SentIndex + 1, moment =>
         Model.Keys.EventsAt(moment.Revision).Exists(change => change.Type == Event.Types.EventType.Delete && change.Kv.Key == key));
 
+    // Sometimes a new user, who loses all rights soon.
+    private async Task<SimCaller> DrawWaiterAsync(SimClient client)
+    {
+        if (!Model.Now.Auth.IsEnabled || !Prng.Percent(50))
+        {
+            return client.Caller;
+        }
+
+        var name = $"waiter{++_waiters}";
+        await client.WriteAsync(new AuthUserAddRequest { Name = name, Options = new UserAddOptions { NoPassword = true } });
+        await client.WriteAsync(new AuthUserGrantRoleRequest { User = name, Role = ModelAuth.Root });
+        side.Start(async () =>
+        {
+            await side.PauseAsync(Prng.WildTime(5, 500));
+            await client.WriteAsync(new AuthUserDeleteRequest { Name = name });
+        });
+        return new SimCaller(name);
+    }
+
+    private async Task<bool> WaitAsync(ClientCall call, ByteString key, long lease)
+    {
+        var hasWon = await side.CallAsync(call, status => HasReason(call, status, key, lease));
+
+        // Only a fault or an alarm can keep the member from deleting the key of a caller that it no longer admits.
+        if (call.Status?.Message == ModelErrors.PermissionDenied.Message
+            && !side.Judge.IsExcused(call) && !Model.AnySince(call.LocalIndex, static moment => moment.Has(AlarmType.Corrupt)))
+        {
+            side.World.Tally.Add("waiters that lose their rights");
+            side.Judge.Require(Model.Keys.Get(key, Model.Now.Revision) is null, call, "has failed, but its key is still in line");
+        }
+
+        return hasWon;
+    }
+
     private async Task LockOnceAsync(SimClient client)
     {
         if (await leases.GrantAsync(client, Prng.Wild(2, LeaseOperations.ShortSecondsMax)) is not (not 0 and var lease))
@@ -86,8 +130,8 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
         }
 
         var key = KeyOf(LockName, lease);
-        var call = NewWait(client, new LockRequest { Name = LockName, Lease = lease });
-        if (!await side.CallAsync(call, status => HasReason(call, status, key, lease)))
+        var call = NewWait(client, new LockRequest { Name = LockName, Lease = lease }, caller: await DrawWaiterAsync(client));
+        if (!await WaitAsync(call, key, lease))
         {
             return;
         }
@@ -116,8 +160,8 @@ internal sealed class LockOperations(ClientSide side, LeaseOperations leases)
         }
 
         var key = KeyOf(ElectionName, lease);
-        var call = NewWait(client, new CampaignRequest { Name = ElectionName, Lease = lease, Value = key });
-        if (!await side.CallAsync(call, status => HasReason(call, status, key, lease)))
+        var call = NewWait(client, new CampaignRequest { Name = ElectionName, Lease = lease, Value = key }, caller: await DrawWaiterAsync(client));
+        if (!await WaitAsync(call, key, lease))
         {
             return;
         }

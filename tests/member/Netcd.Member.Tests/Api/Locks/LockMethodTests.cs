@@ -3,6 +3,7 @@ using Netcd.Api.Tests.Support;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Lock;
+using Netcd.TestKit;
 
 namespace Netcd.Api.Tests.Locks;
 
@@ -171,6 +172,47 @@ public sealed class LockMethodTests
             new Status(StatusCode.Unknown, "etcdserver: user name is empty"), await Lock(api, "n", 0).End);
         await api.OkAsync("AuthDisable", new AuthDisableRequest(), await api.LoginAsync("root"));
         Assert.Empty((await KeysAsync(api, 0)).Kvs);
+    }
+
+    // A new password ends the user's tokens, as their expiry does.
+    [Theory]
+    [InlineData("/v3lockpb.Lock/Lock", "new password", "etcdserver: invalid auth token")]
+    [InlineData("/v3lockpb.Lock/Lock", "deleted user", "etcdserver: invalid auth token")]
+    [InlineData("/v3lockpb.Lock/Lock", "revoked role", "etcdserver: permission denied")]
+    [InlineData("/v3lockpb.Lock/Lock", "enabled auth", "etcdserver: user name is empty")]
+    [InlineData("/v3electionpb.Election/Campaign", "new password", "etcdserver: invalid auth token")]
+    [InlineData("/v3electionpb.Election/Campaign", "revoked role", "etcdserver: permission denied")]
+    public async Task A_waiter_that_has_lost_its_rights_fails_and_leaves_no_key(string method, string loss, string error)
+    {
+        using var api = await TestApi.StartAsync();
+        await GrantAsync(api, 9);
+        await GrantAsync(api, 8);
+        var owner = await Lock(api, "n", 9).AnswerAsync(LockResponse.Parser);
+        await api.AddUserAsync("alice", new Proto.Auth.Permission
+        {
+            PermType = Proto.Auth.Permission.Types.Type.Readwrite, Key = TestApi.Bytes("n/"), RangeEnd = TestApi.Bytes("n0"),
+        });
+        var hasToken = loss != "enabled auth";
+        await (hasToken ? api.EnableAuthAsync() : Task.CompletedTask);
+        var waiter = api.Open(method, hasToken ? [("token", await api.LoginAsync("alice"))] : []);
+
+        // A CampaignRequest begins with the same two fields.
+        waiter.Send(new LockRequest { Name = TestApi.Bytes("n"), Lease = 8 });
+        await Eventually.TrueAsync(() => api.Member.Store.CurrentRevision == 3);
+        await (hasToken ? Task.CompletedTask : api.EnableAuthAsync());
+        var root = await api.LoginAsync("root");
+        await (loss switch
+        {
+            "new password" => api.OkAsync("UserChangePassword", new AuthUserChangePasswordRequest { Name = "alice", Password = "new" }, root),
+            "deleted user" => api.OkAsync("UserDelete", new AuthUserDeleteRequest { Name = "alice" }, root),
+            "revoked role" => api.OkAsync("UserRevokeRole", new AuthUserRevokeRoleRequest { Name = "alice", Role = "alice" }, root),
+            _ => Task.CompletedTask,
+        });
+        await api.CallAsync("/etcdserverpb.KV/DeleteRange", new DeleteRangeRequest { Key = owner.Key }, ("token", root));
+
+        Assert.EndsWith(error, (await waiter.End).Message, StringComparison.Ordinal);
+        var line = new RangeRequest { Key = TestApi.Bytes("n/"), RangeEnd = TestApi.Bytes("n0") };
+        Assert.Empty((await api.CallAsync("/etcdserverpb.KV/Range", line, ("token", root))).As(RangeResponse.Parser).Kvs);
     }
 
     internal static Task GrantAsync(TestApi api, long id) =>
