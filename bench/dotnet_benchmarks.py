@@ -28,10 +28,11 @@ def load(command: str) -> Callable[[Namespace], bool]:
 
 def conformance(command: str, *own_network: str) -> Callable[[Namespace], bool]:
     def run(options: Namespace) -> bool:
-        if own_network and os.geteuid() != 0:
-            refuse("this benchmark needs root")
-        netcd_program("etcd")
-        go_program("etcd")
+        if not getattr(options, "list", False):
+            if own_network and os.geteuid() != 0:
+                refuse("this benchmark needs root")
+            netcd_program("etcd")
+            go_program("etcd")
         program = dotnet_program("tests/Netcd.Conformance", "Netcd.Conformance")
         return become([*own_network, *program, command], options)
 
@@ -40,7 +41,6 @@ def conformance(command: str, *own_network: str) -> Callable[[Namespace], bool]:
 
 # In a separate network namespace, nothing else can break a connection, and the hosts of a run end with it.
 OWN_NETWORK = str(ROOT / "tools/checks/own-network")
-ONLY_LOOPBACK = ("unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh")
 
 ONLY = Option("--only", None, "only the rows whose title contains one of these texts: 'TEXT|TEXT'", str)
 TLS = Option("--tls", False, "use mutual TLS")
@@ -52,6 +52,18 @@ LIST_SECONDS = Option("--list-seconds", 30, "time between its lists of all pods 
 SYNC_MS = Option("--sync-ms", None, "milliseconds to add to each sync of each member")
 ROUND_TRIP_MS = Option("--round-trip-ms", None, "milliseconds to add to each round trip between members")
 LOGS = Option("--logs", None, "folder in which the logs are kept", os.path.abspath)
+CLUSTERS = Option("--clusters", "netcd,go", "any of netcd, go and mixed; the first go is the standard", str)
+
+FAULTS = Benchmark("faults", "what clients suffer from faults, beside Go etcd", "Go etcd, root, tools/get-clients, tools/get-kubernetes", """\
+It plays the same scene on each cluster, and fails if netcd is worse than etcd in three rounds, or gives a wrong answer.
+docs/developers/benchmarks.md explains the scenes and the verdict.""", [
+    Option("--only", None, "only the scenes whose name contains one of these texts: TEXT,TEXT", str),
+    Option("--list", False, "print the names of the scenes"), CLUSTERS,
+    Option("--pairs", None, "instead of the named scenes, so many pairs of faults, each from its own seed"),
+    Option("--seed", 1, "chooses which members the faults hit, and is the seed of the first pair"),
+    Option("--rounds", 1, "least number of rounds, of which the table has the median"),
+    Option("--jobs", 1, "scenes that run at the same time"), LOGS,
+], conformance("faults", OWN_NETWORK))
 
 ALL = [
     Benchmark("compare", "CPU time, rate, latency and memory of single workloads", "Go etcd", """\
@@ -88,18 +100,12 @@ each step, it prints the latency, the API server's calls to etcd, and the CPU ti
 A client writes to three members every 5 ms.""", [
         Option("--rounds", 5, "rounds, of which the median counts"), TLS, GO,
     ], load("failover")),
-    Benchmark("recovery", "how three members recover from faults", "Go etcd, root, tools/get-clients", """\
-docs/developers/benchmarks.md explains the disturbances and the columns. It fails if an acknowledged write is lost, or
-if netcd's members exit or stay behind and Go's do not.""", [
-        Option("--only", None, "only the disturbances whose name contains one of these texts: TEXT,TEXT", str),
-        Option("--clusters", "netcd,go", "any of netcd, go and mixed, which has two members of netcd", str),
-        Option("--rounds", 1, "rounds, of which the median counts"), LOGS,
-    ], conformance("recovery", OWN_NETWORK)),
-    Benchmark("clients", "five client libraries during faults", "Go etcd, root, tools/get-clients", """\
-Every 20 seconds, it restarts or freezes the member with the most connections, or cuts them. It fails if netcd loses an
-event, or if a read misses an acknowledged write.""", [
-        Option("--seconds", 600, "duration"), Option("--clusters", "netcd,go", "one or both of these", str),
-    ], conformance("clients", *ONLY_LOOPBACK)),
+    FAULTS,
+    FAULTS._replace(name="recovery", summary="the same as faults"),
+    FAULTS._replace(name="clients", summary="one long scene of faults, for each client and proxy", method="""\
+Every 20 seconds, it restarts or freezes the member with the most connections, or cuts them.""", options=[
+        Option("--seconds", 600, "duration"), CLUSTERS, LOGS,
+    ]),
     Benchmark("neighbours", "how long one greedy client makes another wait", "Go etcd", """\
 The greedy client goes to a tenth of a limit and to the limit, while a second client reads, writes, renews a lease and
 checks health. It fails unless all of this holds in each row:

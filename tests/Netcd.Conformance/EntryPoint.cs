@@ -1,16 +1,15 @@
 using Netcd.Conformance.Auth;
-using Netcd.Conformance.Clients.Stress;
 using Netcd.Conformance.Histories;
 using Netcd.Conformance.Kubernetes;
 using Netcd.Conformance.Kubernetes.Load;
-using Netcd.Conformance.Recovery;
+using Netcd.Conformance.Scenes;
 using Netcd.Conformance.Trust;
 using Netcd.TestKit;
 
 namespace Netcd.Conformance;
 
 /// <summary>
-/// The entry point of <c>tools/histories</c>, <c>tools/kubernetes</c>, <c>tools/compare-trust</c> and four benchmarks
+/// The entry point of <c>tools/histories</c>, <c>tools/kubernetes</c>, <c>tools/compare-trust</c> and three benchmarks
 /// of <c>bench/run</c>. The first argument selects the program.
 /// </summary>
 internal static class EntryPoint
@@ -20,8 +19,7 @@ internal static class EntryPoint
         UserSettings.Drop();
         return arguments switch
         {
-            ["recovery", .. var rest] => await RecoveryProgram.RunAsync(rest),
-            ["clients", .. var rest] => await StressProgram.RunAsync(rest),
+            ["faults", .. var rest] => await SceneProgram.RunAsync(rest),
             ["kubernetes", .. var rest] => await KubernetesProgram.RunAsync(rest),
             ["kubernetes-load", .. var rest] => await LoadProgram.RunAsync(rest),
             ["logins"] => await LoginRateProgram.RunAsync(),

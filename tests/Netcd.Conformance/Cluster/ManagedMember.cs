@@ -43,6 +43,9 @@ internal sealed class ManagedMember : IAsyncDisposable
     /// <summary>Additional flags of this member, from the next start on.</summary>
     public string[] OwnFlags { get; set; } = [];
 
+    /// <summary>A further command in front of this member's program, from the next start on.</summary>
+    public string[] OwnRunner { get; set; } = [];
+
     /// <summary>The members at the first start of this one, in the format of <c>--initial-cluster</c>.</summary>
     public string InitialCluster { get; set; } = "";
 
@@ -92,7 +95,7 @@ internal sealed class ManagedMember : IAsyncDisposable
     {
         Assert.False(IsRunning, $"{Name} runs already");
         Changes++;
-        _server = EtcdServer.LaunchUnder(_runner, Kind, ClientUrl, Arguments);
+        _server = EtcdServer.LaunchUnder([.. _runner, .. OwnRunner], Kind, ClientUrl, Arguments);
         Transient.Register(ClientUrl, Kind, ExpectsFailures);
     }
 

@@ -3,7 +3,7 @@ using Netcd.TestKit;
 
 namespace Netcd.Conformance.Disks;
 
-/// <summary>Makes the disk hang for single members, which must run under <see cref="Runner"/>.</summary>
+/// <summary>Makes the disk hang or fail for single members, which must run under <see cref="Runner"/>.</summary>
 /// <remarks>
 /// A frozen file system stays frozen when its test is killed, and its writers cannot be killed. This class holds back
 /// the member's system calls instead. The member can be killed meanwhile, and the stall is a file lock, which the
@@ -11,6 +11,9 @@ namespace Netcd.Conformance.Disks;
 /// </remarks>
 internal sealed class DiskGate(string path) : IDisposable
 {
+    // As in disk-gate.py. No process has an ID as high as this.
+    private const int FailureOffset = 1 << 23;
+
     private readonly FileStream _file = new(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite);
 
     public string[] Runner { get; } = RunnerFor(path);
@@ -21,6 +24,15 @@ internal sealed class DiskGate(string path) : IDisposable
         {
             _file.Lock(member.Server.ProcessId, 1);
         }
+    }
+
+    /// <summary>Makes each sync of the member's process fail with an I/O error.</summary>
+    public void Fail(ManagedMember member) => _file.Lock(FailureOffset + member.Server.ProcessId, 1);
+
+    public void Resume(ManagedMember member)
+    {
+        _file.Unlock(member.Server.ProcessId, 1);
+        _file.Unlock(FailureOffset + member.Server.ProcessId, 1);
     }
 
     public void ResumeAll() => _file.Unlock(0, int.MaxValue);

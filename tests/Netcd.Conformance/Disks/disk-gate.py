@@ -1,4 +1,5 @@
 """Runs a program whose disk calls wait while the byte of GATE at the offset of its process ID is locked.
+Its syncs fail while the byte at that offset plus FAILURE_OFFSET is locked.
 
 usage: disk-gate.py GATE PROGRAM [ARGUMENT ...]
 
@@ -6,6 +7,7 @@ The program replaces this process. A seccomp filter reports its calls to a child
 """
 import contextlib
 import ctypes
+import errno
 import os
 import signal
 import sys
@@ -17,6 +19,7 @@ import seccomp
 CALLS = ("fsync", "fdatasync", "sync_file_range", "pwrite64", "pwritev", "fallocate", "ftruncate",
          "rename", "renameat", "renameat2", "unlink", "unlinkat", "mkdir", "mkdirat", "rmdir")
 POLL_SECONDS = 0.005
+FAILURE_OFFSET = 1 << 23
 
 # From linux/prctl.h and linux/seccomp.h.
 PR_SET_PDEATHSIG = 1
@@ -26,7 +29,6 @@ SECCOMP_USER_NOTIF_FLAG_CONTINUE = 1
 def main():
     program = os.getpid()
     gate = os.open(sys.argv[1], os.O_RDONLY)
-    os.lseek(gate, program, os.SEEK_SET)
     calls = seccomp.SyscallFilter(seccomp.ALLOW)
     for name in CALLS:
         calls.add_rule(seccomp.NOTIFY, name)
@@ -43,16 +45,21 @@ def main():
 def serve(calls, gate, program):
     """Runs until the program exits. The filter applies here too, so this must make none of the CALLS."""
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
+    syncs = [seccomp.resolve_syscall(seccomp.Arch.NATIVE, name) for name in ("fsync", "fdatasync")]
     while os.getppid() == program:
         # A signal to the waiting thread withdraws its call. The thread repeats the call afterwards.
         with contextlib.suppress(RuntimeError):
             call = calls.receive_notify()
-            while is_locked(gate):
+            while is_locked(gate, program):
                 time.sleep(POLL_SECONDS)
-            calls.respond_notify(seccomp.NotificationResponse(call, 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE))
+            if call.syscall in syncs and is_locked(gate, FAILURE_OFFSET + program):
+                calls.respond_notify(seccomp.NotificationResponse(call, 0, -errno.EIO, 0))
+            else:
+                calls.respond_notify(seccomp.NotificationResponse(call, 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE))
 
 
-def is_locked(gate):
+def is_locked(gate, offset):
+    os.lseek(gate, offset, os.SEEK_SET)
     try:
         os.lockf(gate, os.F_TEST, 1)
     except (BlockingIOError, PermissionError):

@@ -23,8 +23,14 @@ internal sealed class NamespaceNetwork : IClusterNetwork, IAsyncDisposable
         var number = Interlocked.Increment(ref _made);
         _size = size;
         _id = $"nc{Environment.ProcessId % 100_000}x{number}";
-        _subnet = $"10.{200 + (Environment.ProcessId % 50)}.{number}";
+        _subnet = $"10.{200 + (Environment.ProcessId % 50)}.{number % 256}";
     }
+
+    /// <summary>The number of hosts.</summary>
+    public int Size => _size;
+
+    /// <summary>The address of the test.</summary>
+    public string OwnAddress => $"{_subnet}.1";
 
     private string Bridge => $"{_id}b";
 
@@ -114,6 +120,13 @@ internal sealed class NamespaceNetwork : IClusterNetwork, IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the bytes that all members have sent to each other, with the headers of the packets.</summary>
+    public async Task<long> PeerBytesAsync() => (await Task.WhenAll(Enumerable.Range(1, _size).Select(async number =>
+    {
+        var rules = await ProcessRunner.RunAsync("ip", ["netns", "exec", NamespaceOf(number), "nft", "list chain inet cut output"]);
+        return long.Parse(rules.Success.Split(" bytes ")[1].Split('\n')[0]);
+    }))).Sum();
+
     public async ValueTask DisposeAsync()
     {
         for (var number = 1; number <= _size; number++)
@@ -136,7 +149,7 @@ internal sealed class NamespaceNetwork : IClusterNetwork, IAsyncDisposable
     private async Task CreateAsync()
     {
         await IpAsync($"link add {Bridge} type bridge");
-        await IpAsync($"addr add {_subnet}.1/{Mask} dev {Bridge}");
+        await IpAsync($"addr add {OwnAddress}/{Mask} dev {Bridge}");
         await IpAsync($"link set {Bridge} up");
         for (var number = 1; number <= _size; number++)
         {
@@ -148,7 +161,9 @@ internal sealed class NamespaceNetwork : IClusterNetwork, IAsyncDisposable
             await IpAsync($"-n {space} link set eth0 up");
             await IpAsync($"-n {space} link set lo up");
             await NftAsync(
-                number, "table inet cut { chain input { type filter hook input priority 0; policy accept; }; }");
+                number,
+                "table inet cut { chain input { type filter hook input priority 0; }; chain output { type filter hook output priority 0; "
+                + $"oifname eth0 ip daddr != {OwnAddress} counter; }}; }}");
         }
     }
 

@@ -1,0 +1,91 @@
+using Netcd.Conformance.Infrastructure;
+using Netcd.Conformance.Scenes.Staging;
+using Netcd.TestKit;
+
+namespace Netcd.Conformance.Scenes.Verdicts;
+
+/// <summary>Plays a scene on several clusters at the same time, so that the machine's load is the same for all, and judges them.</summary>
+/// <param name="scene">The scene.</param>
+/// <param name="clusters">Their names. The first one called go is the standard for the others.</param>
+internal sealed class Comparison(Scene scene, IReadOnlyList<string> clusters)
+{
+    /// <summary>A difference counts if it shows in so many rounds.</summary>
+    public const int RoundsOfProof = 3;
+
+    private readonly List<Outcome>[] _runs = [.. clusters.Select(static _ => new List<Outcome>())];
+    private readonly int _standard = clusters.ToList().IndexOf("go");
+    private readonly List<string> _problems = [];
+
+    public Scene Scene => scene;
+
+    /// <summary>The least number of rounds.</summary>
+    public int Rounds { get; init; } = 1;
+
+    /// <summary>Whether the figures count that depend on the machine's speed.</summary>
+    public bool IsTimed { get; init; } = true;
+
+    public string? LogFolder { get; init; }
+
+    /// <summary>Plays the scene once. Tests of the verdict replace it.</summary>
+    public Func<Scene, IReadOnlyList<ServerKind>, string?, CancellationToken, Task<Outcome>> Play { get; init; } = SceneRun.PlayAsync;
+
+    public IEnumerable<(string Cluster, IReadOnlyList<Outcome> Runs)> Results =>
+        clusters.Zip(_runs, static (cluster, runs) => (cluster, (IReadOnlyList<Outcome>)runs)).Where(static one => one.Item2.Count > 0);
+
+    /// <summary>Differences without an excuse, and runs that could not be judged.</summary>
+    public IReadOnlyList<string> Failures =>
+        [.. _problems, .. Findings.Where(one => ExcuseFor(one.Finding) is null).Select(static one => $"{one.Cluster} is worse in {one.Finding}")];
+
+    public IReadOnlyList<string> Excused =>
+        [.. Findings.Where(one => ExcuseFor(one.Finding) is not null).Select(one => $"{one.Cluster} is worse in {one.Finding} ({ExcuseFor(one.Finding)})")];
+
+    private IEnumerable<(string Cluster, Finding Finding)> Findings =>
+        from index in Enumerable.Range(0, clusters.Count)
+        where index != _standard
+        from finding in Finding.Find(_runs[index], _standard < 0 ? [] : _runs[_standard])
+        where IsTimed || finding.Measure.Evidence != Evidence.Timed
+        select (clusters[index], finding);
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        for (var round = 1; _problems.Count == 0 && (round <= Rounds || (round <= RoundsOfProof && NeedsProof())); round++)
+        {
+            await Task.WhenAll(Enumerable.Range(0, clusters.Count).Select(index => PlayAsync(index, round, stop)));
+        }
+
+        bool NeedsProof() => Findings.Any(one => one.Finding.Measure.Evidence != Evidence.Wrong && ExcuseFor(one.Finding) is null);
+    }
+
+    // Nothing excuses a wrong answer.
+    private string? ExcuseFor(Finding finding) => finding.Measure.Evidence == Evidence.Wrong ? null : scene.Faults
+        .Select(static fault => (Kind: "the price of right answers", Excuse: fault.Price))
+        .Concat(KnownFailures.Of(scene).Select(static excuse => (Kind: "a known failure", Excuse: (Excuse?)excuse)))
+        .Where(one => one.Excuse?.Measures.Contains(finding.Measure) == true).Select(static one => $"{one.Kind}: {one.Excuse?.Reason}").FirstOrDefault();
+
+    private async Task PlayAsync(int index, int round, CancellationToken stop)
+    {
+        var cluster = clusters[index];
+        var folder = LogFolder is null ? null : Path.Combine(LogFolder, scene.Name.Replace('/', ' '), $"{index + 1} {cluster}, round {round}");
+        try
+        {
+            var outcome = await Play(scene, scene.KindsOf(cluster), folder, stop);
+            _runs[index].Add(outcome);
+            if (cluster == "netcd" && !outcome.HasReacted)
+            {
+                Note($"no member of netcd has logged \"{scene.Reaction}\"");
+            }
+        }
+        catch (Exception problem) when (!stop.IsCancellationRequested && problem is not MissingNeedException)
+        {
+            Note($"{cluster} could not be measured: {problem.Message.ReplaceLineEndings(" ")}");
+        }
+    }
+
+    private void Note(string problem)
+    {
+        lock (_problems)
+        {
+            _problems.Add(problem);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+namespace Netcd.Conformance.Scenes.Verdicts;
+
+/// <summary>A figure in which a cluster is worse than etcd.</summary>
+/// <param name="Measure">What was measured.</param>
+/// <param name="Client">The client; null for the cluster as a whole.</param>
+/// <param name="Figures">The cluster's figure in each round.</param>
+/// <param name="OfEtcd">The figure of etcd in each round.</param>
+internal sealed record Finding(Measure Measure, string? Client, IReadOnlyList<double> Figures, IReadOnlyList<double> OfEtcd)
+{
+    /// <summary>
+    /// Compares the cluster's best round with etcd's worst. A wrong answer counts in any round, unless etcd gives that
+    /// kind of answer too. Single clients are named only if the cluster as a whole is not worse.
+    /// </summary>
+    public static IEnumerable<Finding> Find(IReadOnlyList<Outcome> runs, IReadOnlyList<Outcome> ofEtcd) => Measure.All
+        .Select(measure => Find(measure, runs, ofEtcd).ToList()).SelectMany(static found => found is [{ Client: null } whole, ..] ? [whole] : found);
+
+    public override string ToString() =>
+        $"{Measure}{(Client is null ? "" : $" of {Client}")}: {Text(Figures)}{Measure.Unit}{(OfEtcd.Count == 0 ? "" : $", with etcd {Text(OfEtcd)}")}";
+
+    private static IEnumerable<Finding> Find(Measure measure, IReadOnlyList<Outcome> runs, IReadOnlyList<Outcome> ofEtcd) =>
+        from client in runs.SelectMany(static run => run.Clients).Select(static one => one.Client).Distinct(StringComparer.Ordinal).Prepend(null)
+        let finding = new Finding(measure, client, Read(runs, measure, client), Read(ofEtcd, measure, client))
+        where measure.Evidence == Evidence.Wrong
+            ? finding.Figures.Sum() > 0 && finding.OfEtcd.Sum() == 0
+            : finding is { Figures.Count: > 0, OfEtcd.Count: > 0 } && measure.IsWorse(finding.Figures.Min(), finding.OfEtcd.Max(), client is null)
+        select finding;
+
+    private static string Text(IEnumerable<double> figures) => string.Join(" / ", figures.Select(static figure => $"{figure:0.##}"));
+
+    private static double[] Read(IEnumerable<Outcome> runs, Measure measure, string? client) =>
+        [.. runs.Select(run => client is null ? measure.OfCluster(run) : measure.OfClient(run.Clients.Single(one => one.Client == client))).OfType<double>()];
+}

@@ -1,0 +1,23 @@
+using Netcd.TestKit;
+
+namespace Netcd.Conformance.Scenes.Verdicts;
+
+/// <summary>The scenes in which netcd is known to be worse than etcd. The file's head describes it.</summary>
+internal static class KnownFailures
+{
+    public const string Path = "tests/Netcd.Conformance/Scenes/known.tsv";
+
+    public static IReadOnlyList<(string Name, Excuse Excuse)> All { get; } = Parse(File.ReadAllText(System.IO.Path.Combine(Fixtures.RepositoryRoot, Path)));
+
+    public static IReadOnlyList<(string Name, Excuse Excuse)> Parse(string text) =>
+    [
+        .. text.Split('\n').Where(static line => line.Length > 0 && line[0] != '#').Select(static line => line.Split('\t')).Select(static row =>
+            (row[0], new Excuse(row[2], [.. row[1].Split(", ").Select(static name => Measure.All.Single(measure => measure.Name == name))]))),
+    ];
+
+    /// <summary>Whether a row is about a scene: it names one of its faults, and perhaps its supervisor.</summary>
+    public static bool Covers(string name, Scene scene) =>
+        scene.Faults.Any(fault => name == fault.Name || name == $"{fault.Name}, {scene.Supervisor}");
+
+    public static IEnumerable<Excuse> Of(Scene scene) => All.Where(row => Covers(row.Name, scene)).Select(static row => row.Excuse);
+}
