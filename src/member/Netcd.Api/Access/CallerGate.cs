@@ -31,12 +31,6 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
     /// </summary>
     public Status? Admit(AccessRule rule, in CallHead head, out CallerIdentity caller)
     {
-        if (head.Metadata is OwnAuthority)
-        {
-            caller = OwnAuthority.Identity;
-            return null;
-        }
-
         if (!member.Auth.IsEnabled || rule == AccessRule.Open)
         {
             caller = rule == AccessRule.Open ? default : ByCertificate(CommonName(head));
@@ -45,7 +39,7 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
 
         return TryGetToken(head.Metadata, out var token)
             ? IdentifyToken(token, head.Peer.Usage, out caller) ?? Check(rule, caller)
-            : Check(rule, caller = ByCertificate(CommonName(head)));
+            : Check(rule, caller = (head.Metadata as KnownCaller)?.Identity ?? ByCertificate(CommonName(head)));
     }
 
     /// <summary>
@@ -61,7 +55,7 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
 
         return credentials.Token is { } token
             ? IdentifyToken(token, credentials.Usage, out caller) ?? Check(rule, caller)
-            : Check(rule, caller = ByCertificate(credentials.CommonName));
+            : Check(rule, caller = credentials.Known?.Identity ?? ByCertificate(credentials.CommonName));
     }
 
     /// <summary>
@@ -74,6 +68,11 @@ internal sealed class CallerGate(IMember member, ITokenProvider tokens, bool tru
     /// <summary>Returns the credentials to keep for a stream.</summary>
     public Credentials CredentialsOf(in CallHead head)
     {
+        if (head.Metadata is KnownCaller known)
+        {
+            return Credentials.None with { Known = known };
+        }
+
         var hasToken = TryGetToken(head.Metadata, out var token);
         var name = CommonName(head);
         return hasToken || name is not null

@@ -13,6 +13,9 @@ internal sealed record Credentials(byte[]? Token, string? CommonName)
 {
     public static readonly Credentials None = new(null, null);
 
+    /// <summary>The user of an inner call that has no token; otherwise null.</summary>
+    public KnownCaller? Known { get; init; }
+
     /// <summary>The connection, which remembers the user of a valid token.</summary>
     public ConnectionUsage? Usage { get; init; }
 }

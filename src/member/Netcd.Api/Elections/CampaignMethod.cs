@@ -31,6 +31,7 @@ internal sealed class CampaignMethod(ApiContext api, InnerMethods inner)
         try
         {
             entered = await caller.TxnAsync(Enter(key, request.Value, lease), cancellation);
+            caller.KeepUser();
             var standing = entered.Succeeded ? null : entered.Responses[0].ResponseRange.Kvs[0];
             createRevision = standing?.CreateRevision ?? entered.Header.Revision;
             if (standing is null || (await line.NextOlderAsync(createRevision)).Kvs.Count > 0)

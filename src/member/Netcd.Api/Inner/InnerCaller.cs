@@ -1,8 +1,10 @@
 using Google.Protobuf;
 using Netcd.Api.Access;
+using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
+using Netcd.Server;
 
 namespace Netcd.Api.Inner;
 
@@ -12,13 +14,27 @@ namespace Netcd.Api.Inner;
 /// </summary>
 internal sealed class InnerCaller(InnerMethods methods, in CallHead head)
 {
-    private readonly CallerMetadata _metadata = new(head.Metadata);
+    private const int UndoAttemptsMax = 10;
+
     private readonly PeerIdentity _peer = head.Peer;
+    private IMetadata _metadata = new CallerMetadata(head.Metadata);
 
     /// <inheritdoc cref="InnerMethods.Claims"/>
     public KeyClaims<ByteString> Claims => methods.Claims;
 
     public QueueTails Tails => methods.Tails;
+
+    /// <summary>
+    /// Lets later calls outlive the caller's token, as an open watch does. They still need the user's permissions.
+    /// </summary>
+    public void KeepUser()
+    {
+        var call = new CallHead(methods.Txn, 0, _metadata, _peer);
+        if (methods.Callers.Admit(AccessRule.User, call, out var caller) is null && caller.Name is { } name)
+        {
+            _metadata = new KnownCaller(name);
+        }
+    }
 
     public Task<RangeResponse> RangeAsync(RangeRequest request) =>
         CallAsync(methods.Range, request, RangeResponse.Parser);
@@ -32,18 +48,23 @@ internal sealed class InnerCaller(InnerMethods methods, in CallHead head)
         CallAsync(methods.Txn, request, TxnResponse.Parser, abandoned: abandoned);
 
     /// <summary>
-    /// Undoes a write of the caller. If the caller's token or permissions no longer allow that, the member does it in
-    /// its own name.
+    /// Undoes a write of the caller. If the caller may no longer do that, the member does it in its own name.
     /// </summary>
     public async Task UndoAsync(TxnRequest request)
     {
-        try
+        for (var attempt = 1; ; attempt++)
         {
-            await TxnAsync(request);
-        }
-        catch (InnerCallException problem) when (problem.Status.Code != StatusCode.Unavailable)
-        {
-            await CallAsync(methods.Txn, request, TxnResponse.Parser, OwnAuthority.Metadata);
+            try
+            {
+                await CallAsync(methods.Txn, request, TxnResponse.Parser, attempt == 1 ? null : KnownCaller.Root);
+                return;
+            }
+            catch (InnerCallException problem) when (attempt == 1
+                ? problem.Status.Code != StatusCode.Unavailable
+                : problem.Status == ErrorTable.For(Refusal.AuthOldRevision) && attempt < UndoAttemptsMax)
+            {
+                // Any change of users or roles refuses the requests that were under way, also those of root.
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Kv;
 using Netcd.Api.Leases;
@@ -17,6 +18,7 @@ internal sealed class InnerMethods
     public InnerMethods(ApiContext api)
     {
         var uncounted = api.Uncounted();
+        Callers = api.Callers;
         Range = new RangeMethod(uncounted).Method;
         DeleteRange = new DeleteRangeMethod(uncounted).Method;
         Txn = new TxnMethod(uncounted).Method;
@@ -28,6 +30,8 @@ internal sealed class InnerMethods
     public KeyClaims<ByteString> Claims { get; } = new(remembersOwners: false);
 
     public QueueTails Tails { get; } = new();
+
+    public CallerGate Callers { get; }
 
     public Method Range { get; }
 

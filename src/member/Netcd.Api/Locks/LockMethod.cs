@@ -30,6 +30,7 @@ internal sealed class LockMethod(ApiContext api, InnerMethods inner)
         try
         {
             var entered = await caller.TxnAsync(Enter(line, key, lease), cancellation);
+            caller.KeepUser();
             createRevision = entered.Succeeded
                 ? entered.Header.Revision
                 : entered.Responses[0].ResponseRange.Kvs[0].CreateRevision;

@@ -174,15 +174,16 @@ public sealed class LockMethodTests
         Assert.Empty((await KeysAsync(api, 0)).Kvs);
     }
 
-    // A new password ends the user's tokens, as their expiry does.
+    // A new password ends the user's tokens, as their expiry does. If that failed the call, it would delete a key with
+    // which the client may own the lock through another member.
     [Theory]
-    [InlineData("/v3lockpb.Lock/Lock", "new password", "etcdserver: invalid auth token")]
-    [InlineData("/v3lockpb.Lock/Lock", "deleted user", "etcdserver: invalid auth token")]
+    [InlineData("/v3lockpb.Lock/Lock", "new password", "")]
+    [InlineData("/v3lockpb.Lock/Lock", "deleted user", "etcdserver: permission denied")]
     [InlineData("/v3lockpb.Lock/Lock", "revoked role", "etcdserver: permission denied")]
     [InlineData("/v3lockpb.Lock/Lock", "enabled auth", "etcdserver: user name is empty")]
-    [InlineData("/v3electionpb.Election/Campaign", "new password", "etcdserver: invalid auth token")]
+    [InlineData("/v3electionpb.Election/Campaign", "new password", "")]
     [InlineData("/v3electionpb.Election/Campaign", "revoked role", "etcdserver: permission denied")]
-    public async Task A_waiter_that_has_lost_its_rights_fails_and_leaves_no_key(string method, string loss, string error)
+    public async Task A_waiter_outlives_its_token_but_without_its_rights_it_fails_and_leaves_no_key(string method, string loss, string error)
     {
         using var api = await TestApi.StartAsync();
         await GrantAsync(api, 9);
@@ -198,7 +199,7 @@ public sealed class LockMethodTests
 
         // A CampaignRequest begins with the same two fields.
         waiter.Send(new LockRequest { Name = TestApi.Bytes("n"), Lease = 8 });
-        await Eventually.TrueAsync(() => api.Member.Store.CurrentRevision == 3);
+        await Eventually.TrueAsync(() => api.Member.Watchers.WatcherCount == 1);
         await (hasToken ? Task.CompletedTask : api.EnableAuthAsync());
         var root = await api.LoginAsync("root");
         await (loss switch
@@ -210,9 +211,11 @@ public sealed class LockMethodTests
         });
         await api.CallAsync("/etcdserverpb.KV/DeleteRange", new DeleteRangeRequest { Key = owner.Key }, ("token", root));
 
-        Assert.EndsWith(error, (await waiter.End).Message, StringComparison.Ordinal);
+        var end = await waiter.End;
+        Assert.Equal(error.Length == 0, end.IsOK);
+        Assert.EndsWith(error, end.Message, StringComparison.Ordinal);
         var line = new RangeRequest { Key = TestApi.Bytes("n/"), RangeEnd = TestApi.Bytes("n0") };
-        Assert.Empty((await api.CallAsync("/etcdserverpb.KV/Range", line, ("token", root))).As(RangeResponse.Parser).Kvs);
+        Assert.Equal(end.IsOK ? 1 : 0, (await api.CallAsync("/etcdserverpb.KV/Range", line, ("token", root))).As(RangeResponse.Parser).Count);
     }
 
     internal static Task GrantAsync(TestApi api, long id) =>
