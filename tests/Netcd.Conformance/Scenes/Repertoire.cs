@@ -42,7 +42,7 @@ internal static class Repertoire
 
         new(DiskFaults.SlowDisks),
         new(DiskFaults.SlowLeader) { Reaction = "the disk of the leader" },
-        new(DiskFaults.SlowLeader) { IsMixed = true },
+        new(DiskFaults.SlowLeader) { IsMixed = true, Reaction = "the disk of the leader" },
         new(DiskFaults.SlowLeaderTwice),
         new(DiskFaults.SlowFollowers),
         new(DiskFaults.LargeWritesBesideSlowFollower),
@@ -98,6 +98,9 @@ internal static class Repertoire
         // The faults of the data need room for their copies.
         var second = Pick(faults.FindAll(fault => fault.Layer != first.Layer
             && !(fault.NeedsOwnDisks && first.Layer == Layer.Data) && !(first.NeedsOwnDisks && fault.Layer == Layer.Data)));
+
+        // After a removal, the other fault could hit a member that is gone.
+        (first, second) = first.Layer == Layer.Membership ? (second, first) : (first, second);
         return new Scene(first, second)
         {
             Seed = seed,

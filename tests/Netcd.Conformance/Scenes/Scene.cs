@@ -13,7 +13,7 @@ internal sealed record Scene(params Fault[] Faults)
 
     public int Size { get; init; } = 3;
 
-    /// <summary>Whether every second member runs Go etcd.</summary>
+    /// <summary>Whether a minority runs Go etcd. With an even seed, that includes the leader.</summary>
     public bool IsMixed { get; init; }
 
     public Supervisor Supervisor { get; init; } = Supervisor.Kubelet;
@@ -45,7 +45,7 @@ internal sealed record Scene(params Fault[] Faults)
     /// <summary>Returns the members' programs in a cluster called go, netcd or mixed.</summary>
     public ServerKind[] KindsOf(string cluster) => [.. Enumerable.Range(0, Size).Select(index =>
         cluster == "go" ? (Faults.Any(static fault => fault.StartsAsGo) ? ServerKind.Go : OptionalReleases.NewestGo)
-        : (IsMixed || cluster == "mixed") && index % 2 == 1 ? ServerKind.Go
+        : (IsMixed || cluster == "mixed") && Array.IndexOf(DrawRoles(), index) is var role && (role == 4 || role == (Seed % 2 == 0 ? 0 : 2)) ? ServerKind.Go
         : ServerKind.Netcd)];
 
     public override string ToString() => Name;

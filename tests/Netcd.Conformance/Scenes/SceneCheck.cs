@@ -19,9 +19,12 @@ internal static class SceneCheck
         output.WriteLine(Report.Details(comparison));
 
         Assert.True(comparison.Failures.Count == 0, string.Join('\n', comparison.Failures));
-        var run = comparison.Results.First().Runs[^1];
-        Assert.NotNull(run.Level);
-        Assert.InRange(run.Terms, 0UL, TermsMax);
-        Assert.All(run.Clients, static client => Assert.True(client is { WritesLost: 0, WrongReads: 0, EventsLost: 0 } && client.Calls > client.Failed, $"{client}"));
+        Assert.All(comparison.Results.First().Runs, static run =>
+        {
+            Assert.NotNull(run.Level);
+            Assert.True(run.IsDataChecked);
+            Assert.InRange(run.Terms, 0UL, TermsMax);
+            Assert.All(run.Clients, static client => Assert.True(client is { WritesLost: 0, WrongReads: 0, EventsLost: 0 } && client.Calls > client.Failed, $"{client}"));
+        });
     }
 }

@@ -39,7 +39,7 @@ internal static class SceneProgram
         }
         catch (Exception problem) when (problem is MissingNeedException or OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync(problem.Message);
+            await Console.Error.WriteLineAsync(problem is MissingNeedException ? problem.Message : "stopped by a signal");
             return 2;
         }
     }
@@ -76,6 +76,7 @@ internal static class SceneProgram
             Console.WriteLine(string.Join('\n', ["", Report.ClientHead, .. Report.ClientRows(only)]));
         }
 
+        Print("in doubt", comparisons, static comparison => comparison.Doubts);
         Print("excused", comparisons, static comparison => comparison.Excused);
         return Print("failed", comparisons, static comparison => comparison.Failures) > 0 ? 1 : 0;
 

@@ -23,11 +23,12 @@ internal static class BulkWrites
         }));
     }
 
-    /// <summary>Writes at a steady rate until it is stopped. Skips writes that fail.</summary>
-    public static async Task WriteSteadilyAsync(
+    /// <summary>Writes at a steady rate until it is stopped. Skips writes that fail, and returns the size of the others.</summary>
+    public static async Task<long> WriteSteadilyAsync(
         ManagedMember member, int valueBytes, TimeSpan interval, CancellationToken stop)
     {
         var value = NewValue(valueBytes);
+        var written = 0L;
         using var timer = new PeriodicTimer(interval);
         for (var number = 0; !stop.IsCancellationRequested; number++)
         {
@@ -35,12 +36,15 @@ internal static class BulkWrites
             try
             {
                 await PutAsync(member, number, value);
+                written += valueBytes;
             }
             catch (Exception problem) when (EtcdCluster.IsLost(problem))
             {
                 // The disturbance may affect this member too.
             }
         }
+
+        return written;
     }
 
     private static Task<PutResponse> PutAsync(ManagedMember member, int number, ByteString value) =>

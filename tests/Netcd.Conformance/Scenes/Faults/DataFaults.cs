@@ -106,8 +106,9 @@ internal static class DataFaults
     private static Fault Damaged(string name, Func<Act, ManagedMember> victim) => new(name, Layer.Data, async act =>
     {
         await DamageAsync(victim(act));
-        await act.TryAsync([victim(act)], "get", "--consistency=s", MarkedKey);
+        await ReadMarkAsync(act, victim(act));
         await Task.Delay(act.Duration, act.Over);
+        await ReadMarkAsync(act, victim(act));
     })
     {
         PrepareAsync = static async act =>
@@ -123,6 +124,9 @@ internal static class DataFaults
             }
         },
     };
+
+    private static async Task ReadMarkAsync(Act act, ManagedMember member) => act.Stage.HasServedDamage |=
+        await act.TryAsync([member], "get", "--consistency=s", "--print-value-only", "--command-timeout=1s", MarkedKey) is not (null or $"{Mark}\n");
 
     private static Task DamageAsync(ManagedMember member) => new DamagedFile(member.DataDirectory).ReplaceAsync(Mark, "T");
 

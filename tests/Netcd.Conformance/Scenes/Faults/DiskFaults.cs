@@ -129,7 +129,7 @@ internal static class DiskFaults
         await Task.WhenAll(disks.Select(static disk => Task.Run(() => disk.Fill())));
         using var end = CancellationTokenSource.CreateLinkedTokenSource(act.Over);
         end.CancelAfter(act.Duration);
-        act.InBackground(() => BulkWrites.WriteSteadilyAsync(act.Leader, 50 * Kilobyte, TimeSpan.FromMilliseconds(100), end.Token));
+        act.InBackground(async () => act.Stage.BulkBytes = await BulkWrites.WriteSteadilyAsync(act.Leader, 50 * Kilobyte, TimeSpan.FromMilliseconds(100), end.Token));
         await Task.Delay(Timeout.Infinite, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         disks.ForEach(static disk => disk.Free());
     })

@@ -53,9 +53,9 @@ internal sealed class Referee(Stage stage, Stopwatch clock) : IAsyncDisposable
     /// <summary>Abandons a lease, and begins to observe.</summary>
     public async Task StartAsync()
     {
+        _due = clock.Elapsed + TimeSpan.FromSeconds(ISceneClient.LeaseSeconds);
         var lease = await CheckAsync(
             stage.Roles[0], "/etcdserverpb.Lease/LeaseGrant", new LeaseGrantRequest { TTL = ISceneClient.LeaseSeconds }, LeaseGrantResponse.Parser);
-        _due = clock.Elapsed + TimeSpan.FromSeconds(ISceneClient.LeaseSeconds);
         var put = await CheckAsync(stage.Roles[0], "/etcdserverpb.KV/Put", new PutRequest { Key = AbandonedKey, Lease = lease?.ID ?? -1 }, PutResponse.Parser);
         _first = put?.Header ?? throw new InvalidOperationException("the leader takes no writes");
         _polling = Task.Run(PollAsync);

@@ -57,6 +57,12 @@ internal sealed class Stage : IAsyncDisposable
     /// <summary>Whether the clients begin no reads and writes just now.</summary>
     public bool IsQuiet { get; set; }
 
+    /// <summary>Whether a member has answered with a damaged value.</summary>
+    public bool HasServedDamage { get; set; }
+
+    /// <summary>The size of the values that a fault has written steadily.</summary>
+    public long BulkBytes { get; set; }
+
     /// <summary>How many commands of the operator have failed for good.</summary>
     public int FailedCommands => _failedCommands;
 

@@ -15,6 +15,7 @@ internal sealed class Comparison(Scene scene, IReadOnlyList<string> clusters)
     private readonly List<Outcome>[] _runs = [.. clusters.Select(static _ => new List<Outcome>())];
     private readonly int _standard = clusters.ToList().IndexOf("go");
     private readonly List<string> _problems = [];
+    private List<(string Cluster, Finding Finding)> _first = [];
 
     public Scene Scene => scene;
 
@@ -39,10 +40,19 @@ internal sealed class Comparison(Scene scene, IReadOnlyList<string> clusters)
     public IReadOnlyList<string> Excused =>
         [.. Findings.Where(one => ExcuseFor(one.Finding) is not null).Select(one => $"{one.Cluster} is worse in {one.Finding} ({ExcuseFor(one.Finding)})")];
 
+    /// <summary>What is neither a failure nor proved to be fine.</summary>
+    public IReadOnlyList<string> Doubts =>
+    [
+        .. _first.Where(early => !Findings.Any(one => one.Cluster == early.Cluster && one.Finding.Measure == early.Finding.Measure))
+            .Select(static one => $"{one.Cluster} was worse at first, but not in every round: {one.Finding}"),
+        .. Results.Where(static one => one.Runs.Any(static run => !run.IsDataChecked))
+            .Select(static one => $"no member of {one.Cluster} served at the end, so its data was not checked"),
+    ];
+
     private IEnumerable<(string Cluster, Finding Finding)> Findings =>
         from index in Enumerable.Range(0, clusters.Count)
         where index != _standard
-        from finding in Finding.Find(_runs[index], _standard < 0 ? [] : _runs[_standard])
+        from finding in Finding.Find(_runs[index], _standard < 0 ? [] : _runs[_standard], scene.KindsOf(clusters[index]).Any(static kind => kind != ServerKind.Netcd))
         where IsTimed || finding.Measure.Evidence != Evidence.Timed
         select (clusters[index], finding);
 
@@ -51,6 +61,7 @@ internal sealed class Comparison(Scene scene, IReadOnlyList<string> clusters)
         for (var round = 1; _problems.Count == 0 && (round <= Rounds || (round <= RoundsOfProof && NeedsProof())); round++)
         {
             await Task.WhenAll(Enumerable.Range(0, clusters.Count).Select(index => PlayAsync(index, round, stop)));
+            _first = round == 1 ? [.. Findings] : _first;
         }
 
         bool NeedsProof() => Findings.Any(one => one.Finding.Measure.Evidence != Evidence.Wrong && ExcuseFor(one.Finding) is null);
@@ -70,6 +81,11 @@ internal sealed class Comparison(Scene scene, IReadOnlyList<string> clusters)
         {
             var outcome = await Play(scene, scene.KindsOf(cluster), folder, stop);
             _runs[index].Add(outcome);
+            if (_standard < 0 && outcome.Level is null)
+            {
+                Note($"{cluster} has not recovered, and no cluster of etcd shows whether it could");
+            }
+
             if (cluster == "netcd" && !outcome.HasReacted)
             {
                 Note($"no member of netcd has logged \"{scene.Reaction}\"");

@@ -39,6 +39,17 @@ public sealed class ComparisonTests
     {
         Assert.Equal(["netcd is worse in lost writes of a: 1, with etcd 0"], (await CompareAsync(Plain, [Losing], [Good])).Failures);
         Assert.Equal((2, 1), Count(await CompareAsync(Plain, [Failing, Losing], [Good, Good])));
+        Assert.Equal((1, 1), Count(await CompareAsync(Plain, [Losing], [Losing])));
+        Assert.Equal((1, 0), Count(await CompareAsync(Plain with { IsMixed = true }, [Losing], [Losing])));
+    }
+
+    [Fact]
+    public async Task One_exit_counts_where_etcd_has_none_and_other_differences_of_one_round_are_printed()
+    {
+        Assert.Equal((3, 1), Count(await CompareAsync(Plain, [Good with { Exits = 1 }, Good, Good], [Good, Good, Good])));
+        Assert.Equal(
+            ["netcd was worse at first, but not in every round: failed calls: 10 s of calls, with etcd 0", "no member of go served at the end, so its data was not checked"],
+            (await CompareAsync(Plain, [Failing, Good], [Good, Good with { IsDataChecked = false }])).Doubts);
     }
 
     [Fact]
@@ -86,7 +97,7 @@ public sealed class ComparisonTests
         var comparison = new Comparison(scene, ["netcd", "go"])
         {
             IsTimed = isTimed,
-            Play = (_, kinds, _, _) => Task.FromResult((kinds[0] == ServerKind.Netcd ? netcd : etcd).Dequeue()),
+            Play = (_, kinds, _, _) => Task.FromResult((kinds.Contains(ServerKind.Netcd) ? netcd : etcd).Dequeue()),
         };
         await comparison.RunAsync(CancellationToken.None);
         return comparison;

@@ -15,9 +15,9 @@ internal static class KnownFailures
             (row[0], new Excuse(row[2], [.. row[1].Split(", ").Select(static name => Measure.All.Single(measure => measure.Name == name))]))),
     ];
 
-    /// <summary>Whether a row is about a scene: it names one of its faults, and perhaps its supervisor.</summary>
+    /// <summary>Whether a row is about a scene: it names one of its faults, and perhaps its supervisor or its size.</summary>
     public static bool Covers(string name, Scene scene) =>
-        scene.Faults.Any(fault => name == fault.Name || name == $"{fault.Name}, {scene.Supervisor}");
+        scene.Faults.Any(fault => name == fault.Name || name == $"{fault.Name}, {scene.Supervisor}" || name == $"{fault.Name}, {scene.Size} members");
 
     public static IEnumerable<Excuse> Of(Scene scene) => All.Where(row => Covers(row.Name, scene)).Select(static row => row.Excuse);
 }

@@ -27,7 +27,7 @@ internal sealed record Measure(string Name, Evidence Evidence)
 
     private static readonly Measure StuckWatch = new("stuck watch", Evidence.Lasting) { OfClient = static client => Math.Sign(client.EventsOwed) };
 
-    private static readonly Measure Exits = new("exits", Evidence.Lasting) { OfCluster = static run => run.Exits, Factor = 3 };
+    private static readonly Measure Exits = new("exits", Evidence.Lasting) { OfCluster = static run => run.Exits, Factor = 3, CountsOnce = true };
 
     /// <summary>What gets worse if the only member stops serving.</summary>
     public static IReadOnlyList<Measure> OfAnOutage { get; } = [FailedCalls, Outage, MembersDown, EndlessLease, StuckWatch, Exits];
@@ -38,6 +38,8 @@ internal sealed record Measure(string Name, Evidence Evidence)
         new("wrong reads", Evidence.Wrong) { OfClient = static client => client.WrongReads },
         new("lost events", Evidence.Wrong) { OfClient = static client => client.EventsLost },
         new("different hashes", Evidence.Wrong) { OfCluster = static run => run.MembersDiffer ? 1 : 0 },
+        new("damaged values served", Evidence.Wrong) { OfCluster = static run => run.ServesDamage ? 1 : 0 },
+        new("early lease", Evidence.Wrong) { OfCluster = static run => run.LeaseDelay < TimeSpan.Zero ? 1 : 0 },
         .. OfAnOutage,
         new("failed commands", Evidence.Lasting) { OfCluster = static run => run.FailedCommands },
         new("lost leases", Evidence.Timed) { OfCluster = static run => run.Clients.Count(static client => client.IsLeaseLost), OfClient = static client => client.IsLeaseLost ? 1 : 0 },
@@ -46,7 +48,7 @@ internal sealed record Measure(string Name, Evidence Evidence)
         // One more change of leader gives each lease its TTL again.
         new("late lease", Evidence.Timed) { OfCluster = static run => run.LeaseDelay?.TotalSeconds, Unit = " s", Slack = ISceneClient.LeaseSeconds + 2 },
         new("terms", Evidence.Timed) { OfCluster = static run => run.Terms, Slack = 2 },
-        new("bytes between members", Evidence.Timed) { OfCluster = static run => run.PeerBytes / 1e6, Unit = " MB", Factor = 2, Slack = 2 },
+        new("bytes between members", Evidence.Timed) { OfCluster = static run => Math.Max(0, run.PeerBytes - run.BulkBytes) / 1e6, Unit = " MB", Factor = 2, Slack = 2 },
     ];
 
     /// <summary>Returns the figure of a run; null if it has none.</summary>
@@ -56,6 +58,9 @@ internal sealed record Measure(string Name, Evidence Evidence)
     public Func<ClientCounts, double?> OfClient { get; private init; } = static _ => null;
 
     public string Unit { get; private init; } = "";
+
+    /// <summary>Whether one bad round is enough if etcd has none.</summary>
+    public bool CountsOnce { get; private init; }
 
     private double Factor { get; init; } = 1;
 

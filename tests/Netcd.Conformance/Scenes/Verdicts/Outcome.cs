@@ -19,6 +19,15 @@ internal sealed record Outcome(IReadOnlyList<ClientCounts> Clients)
 
     public long PeerBytes { get; init; }
 
+    /// <summary>The part of them that one copy of each acknowledged write of a fault explains. A cluster that is down has none.</summary>
+    public long BulkBytes { get; init; }
+
+    /// <summary>Whether a member has answered with the value that a fault has damaged.</summary>
+    public bool ServesDamage { get; init; }
+
+    /// <summary>False if no member served at the end, so that lost writes, leases and locks are unknown.</summary>
+    public bool IsDataChecked { get; init; } = true;
+
     /// <summary>The largest memory of a member, without the pages of mapped files.</summary>
     public long PeakBytes { get; init; }
 

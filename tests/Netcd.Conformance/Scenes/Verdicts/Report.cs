@@ -38,7 +38,7 @@ internal static class Report
 
     /// <summary>Everything about one scene.</summary>
     public static string Details(Comparison comparison) => string.Join('\n', [
-        ClusterHead, .. ClusterRows(comparison), "", ClientHead, .. ClientRows(comparison), "", .. comparison.Excused, .. comparison.Failures,
+        ClusterHead, .. ClusterRows(comparison), "", ClientHead, .. ClientRows(comparison), "", .. comparison.Doubts, .. comparison.Excused, .. comparison.Failures,
         .. comparison.Results.Select(static result => result.Runs[^1].LastWords)]);
 
     private static string Head(params string[] titles) => $"{Row(titles)}\n{Row([.. titles.Select(static _ => "---")])}";
