@@ -78,7 +78,7 @@ public sealed class Member : IMember, IDisposable
         var primacy = new LeasePrimacy(_core, Lessor);
         _housekeeper = new Housekeeper(_core, boot);
         _logReader = new ChoreLoop("log reader", options.Runtime, lifetime.Fail, waitsForDisk: true);
-        _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper, Parts, _boot.LostEntries is not null);
+        _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper, Parts);
         (_state, _applier) = NewApplier(primacy);
         _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
         _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;

@@ -42,16 +42,14 @@ internal sealed class MemberUpkeep : IDisposable
     private Comparison _comparison;
 
     internal MemberUpkeep(
-        MemberCore core, RequestIntake intake, ClusterHost cluster, Housekeeper housekeeper,
-        MemberParts parts,
-        bool hasLostEntries)
+        MemberCore core, RequestIntake intake, ClusterHost cluster, Housekeeper housekeeper, MemberParts parts)
     {
         var options = core.Options;
         _core = core;
         _intake = intake;
         _housekeeper = housekeeper;
         Loop = new ChoreLoop("upkeep", options.Runtime, core.Lifetime.Fail, waitsForDisk: false);
-        _publisher = new Publisher(core, intake, Loop, hasLostEntries, SettleVersions);
+        _publisher = new Publisher(core, intake, Loop, SettleVersions);
         _leases = new LeaseExpirer(
             parts.Lessor, core.Status, core.Waiters, options.LeaseCheckpoints, intake.ProposeAsLeader,
             options.Metrics.LeasesExpired);

@@ -15,10 +15,8 @@ namespace Netcd.Server.Upkeep;
 /// <param name="core">The member's shared state.</param>
 /// <param name="intake">Takes the proposal.</param>
 /// <param name="upkeep">The loop that owns this object.</param>
-/// <param name="hasLostEntries">Whether the member has started with a log that lacks entries which it once had.</param>
 /// <param name="published">Called once.</param>
-internal sealed class Publisher(
-    MemberCore core, RequestIntake intake, ChoreLoop upkeep, bool hasLostEntries, Action published)
+internal sealed class Publisher(MemberCore core, RequestIntake intake, ChoreLoop upkeep, Action published)
 {
     private readonly PublicationMonitor _monitor =
         new(core.Id, core.Options.RequestTimeout, core.Options.Time, core.Options.Log);
@@ -59,26 +57,15 @@ internal sealed class Publisher(
     }
 
     /// <summary>
-    /// Entries that a snapshot covers are not applied here, so nothing else would notice that the publication was among
-    /// them. A joining member would then wait for its timeout before it serves.
+    /// Entries that a snapshot covers are not applied here, so the member would wait for its timeout if the publication
+    /// was among them. It must not serve yet either: it may have fallen far behind again while the snapshot came.
     /// </summary>
     internal void SnapshotInstalled()
     {
-        if (IsPublished || !core.Cluster.TryFind(core.Id, out var self) || self.Name != core.Options.Name
-            || !self.ClientUrls.SequenceEqual(core.Options.AdvertiseClientUrls))
-        {
-            return;
-        }
-
-        // The publication may be that of an earlier start. A snapshot is usually newer than all that the member has
-        // served, but lost entries may come after it. Clients would then see the revision go back.
-        if (hasLostEntries)
+        if (!IsPublished && core.Cluster.TryFind(core.Id, out var self) && self.Name == core.Options.Name
+            && self.ClientUrls.SequenceEqual(core.Options.AdvertiseClientUrls))
         {
             Propose();
-        }
-        else
-        {
-            Published();
         }
     }
 

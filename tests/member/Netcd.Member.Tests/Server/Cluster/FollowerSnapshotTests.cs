@@ -167,8 +167,9 @@ public sealed class FollowerSnapshotTests
         stream.Close();
     }
 
+    // After a slow snapshot, the member may be far behind again. Its clients would time out.
     [Fact]
-    public void A_member_serves_clients_once_a_snapshot_shows_that_it_was_published()
+    public void A_member_whose_publication_a_snapshot_covers_publishes_again_at_once_and_serves_only_after_that()
     {
         using var cluster = TestCluster.Found(3, Small);
         var laggard = LeaveBehind(cluster);
@@ -176,8 +177,20 @@ public sealed class FollowerSnapshotTests
         cluster.Restart(laggard, cluster.DiskOf(laggard).Kill());
 
         // The member never sees its own proposal applied, as if the snapshot had been made after it.
-        cluster.Network.Filter = message => message.Type != MessageType.Prop || message.From != id;
+        var (hasSnapshot, proposals, isBehind) = (false, 0, true);
+        cluster.Network.Filter = message =>
+        {
+            hasSnapshot |= message.Type == MessageType.Snap;
+            proposals += hasSnapshot && message.Type == MessageType.Prop && message.From == id ? 1 : 0;
+            return hasSnapshot ? !(isBehind && message.Type == MessageType.App && message.To == id) : message.Type != MessageType.Prop;
+        };
         cluster.Network.Heal();
+        cluster.Until(() => cluster[laggard].Member.AppliedIndex.Value >= Many);
+        cluster.Settle();
+        Assert.False(cluster[laggard].Member.Ready.IsCompleted);
+        Assert.InRange(proposals, 1, 2);
+
+        isBehind = false;
         cluster.Until(() => cluster[laggard].Member.Ready.IsCompletedSuccessfully);
     }
 
