@@ -54,7 +54,8 @@ ROUND_TRIP_MS = Option("--round-trip-ms", None, "milliseconds to add to each rou
 LOGS = Option("--logs", None, "folder in which the logs are kept", os.path.abspath)
 CLUSTERS = Option("--clusters", "netcd,go", "any of netcd, go and mixed; the first go is the standard", str)
 
-FAULTS = Benchmark("faults", "what clients suffer from faults, beside Go etcd", "Go etcd, root, tools/get-clients, tools/get-kubernetes", """\
+FAULTS = Benchmark("faults", "what clients suffer from faults, beside Go etcd",
+                   "Go etcd, root, tools/get-clients, tools/get-kubernetes", """\
 It plays the same scene on each cluster, and fails if netcd is worse than etcd in three rounds, or gives a wrong answer.
 docs/developers/benchmarks.md explains the scenes and the verdict.""", [
     Option("--only", None, "only the scenes whose name contains one of these texts: TEXT,TEXT", str),

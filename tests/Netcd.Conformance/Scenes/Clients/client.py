@@ -77,8 +77,9 @@ def watch(number, prefix, revision):
 
 
 def call(name, number, *fields):
+    calls = {"put": put, "get": get, "lease": lease, "lock": lock, "watch": watch}
     try:
-        say("done", number, {"put": put, "get": get, "lease": lease, "lock": lock, "watch": watch}[name](number, *fields))
+        say("done", number, calls[name](number, *fields))
     except Exception as problem:  # noqa: BLE001 - the caller must get an answer, whatever the library raises
         say("failed", number, problem.details() if isinstance(problem, grpc.RpcError) else repr(problem))
 

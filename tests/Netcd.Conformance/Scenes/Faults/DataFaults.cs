@@ -99,8 +99,7 @@ internal static class DataFaults
     {
         Name = "damaged value of the only copy",
         Layer = Layer.Alone,
-        RecoveryLimit = TimeSpan.FromSeconds(10),
-        Price = new Excuse("etcd serves the damaged value, and netcd has no copy to repair it from", Measure.OfAnOutage),
+        Price = new Excuse("etcd serves the damaged value, and netcd refuses the reads that reach it", [Measure.MembersDown]),
     };
 
     private static Fault Damaged(string name, Func<Act, ManagedMember> victim) => new(name, Layer.Data, async act =>

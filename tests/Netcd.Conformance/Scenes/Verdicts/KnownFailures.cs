@@ -5,7 +5,7 @@ namespace Netcd.Conformance.Scenes.Verdicts;
 /// <summary>The scenes in which netcd is known to be worse than etcd. The file's head describes it.</summary>
 internal static class KnownFailures
 {
-    public const string Path = "tests/Netcd.Conformance/Scenes/known.tsv";
+    public const string Path = "tests/Netcd.Conformance/Scenes/known-failures.tsv";
 
     public static IReadOnlyList<(string Name, Excuse Excuse)> All { get; } = Parse(File.ReadAllText(System.IO.Path.Combine(Fixtures.RepositoryRoot, Path)));
 

@@ -29,9 +29,6 @@ internal sealed record Measure(string Name, Evidence Evidence)
 
     private static readonly Measure Exits = new("exits", Evidence.Lasting) { OfCluster = static run => run.Exits, Factor = 3, CountsOnce = true };
 
-    /// <summary>What gets worse if the only member stops serving.</summary>
-    public static IReadOnlyList<Measure> OfAnOutage { get; } = [FailedCalls, Outage, MembersDown, EndlessLease, StuckWatch, Exits];
-
     public static IReadOnlyList<Measure> All { get; } =
     [
         new("lost writes", Evidence.Wrong) { OfClient = static client => client.WritesLost },
@@ -40,7 +37,7 @@ internal sealed record Measure(string Name, Evidence Evidence)
         new("different hashes", Evidence.Wrong) { OfCluster = static run => run.MembersDiffer ? 1 : 0 },
         new("damaged values served", Evidence.Wrong) { OfCluster = static run => run.ServesDamage ? 1 : 0 },
         new("early lease", Evidence.Wrong) { OfCluster = static run => run.LeaseDelay < TimeSpan.Zero ? 1 : 0 },
-        .. OfAnOutage,
+        FailedCalls, Outage, MembersDown, EndlessLease, StuckWatch, Exits,
         new("failed commands", Evidence.Lasting) { OfCluster = static run => run.FailedCommands },
         new("lost leases", Evidence.Timed) { OfCluster = static run => run.Clients.Count(static client => client.IsLeaseLost), OfClient = static client => client.IsLeaseLost ? 1 : 0 },
         new("lost locks", Evidence.Timed) { OfCluster = static run => run.Clients.Count(static client => client.IsLockLost), OfClient = static client => client.IsLockLost ? 1 : 0 },
