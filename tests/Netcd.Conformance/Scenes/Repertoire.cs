@@ -9,9 +9,9 @@ internal static class Repertoire
 {
     private const string Quarantine = "quarantine";
 
-    public static Scene BusiestMember { get; } = Clients(TimeSpan.Zero, pause: TimeSpan.FromSeconds(2));
+    public static FaultScene BusiestMember { get; } = Clients(TimeSpan.Zero, pause: TimeSpan.FromSeconds(2));
 
-    public static IReadOnlyList<Scene> Named { get; } =
+    public static IReadOnlyList<FaultScene> Named { get; } =
     [
         new(ProcessFaults.KilledLeader),
         new(ProcessFaults.KilledLeader) { IsMixed = true },
@@ -86,10 +86,10 @@ internal static class Repertoire
     ];
 
     /// <summary>The scene of <c>bench/run clients</c>.</summary>
-    public static Scene Clients(TimeSpan duration, TimeSpan pause) => new(ProcessFaults.BusiestMember(duration, pause)) { HasAllRoutes = true };
+    public static FaultScene Clients(TimeSpan duration, TimeSpan pause) => new(ProcessFaults.BusiestMember(duration, pause)) { HasAllRoutes = true };
 
     /// <summary>Two faults of the named scenes, of which the second begins while the first goes on or soon after.</summary>
-    public static Scene Pair(ulong seed)
+    public static FaultScene Pair(ulong seed)
     {
         var prng = new Prng(seed);
         var faults = Named.Select(static scene => scene.Faults[0]).Where(static fault => fault.Layer != Layer.Alone).Distinct().ToList();
@@ -101,7 +101,7 @@ internal static class Repertoire
 
         // After a removal, the other fault could hit a member that is gone.
         (first, second) = first.Layer == Layer.Membership ? (second, first) : (first, second);
-        return new Scene(first, second)
+        return new FaultScene(first, second)
         {
             Seed = seed,
             Offset = TimeSpan.FromSeconds(prng.Next(1, Math.Min(8, (int)first.Duration.TotalSeconds))),

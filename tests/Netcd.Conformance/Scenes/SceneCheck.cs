@@ -16,7 +16,7 @@ internal static class SceneCheck
     {
         var comparison = new Comparison(Repertoire.Named.Single(scene => scene.Name == name), ["netcd", "go"]) { IsTimed = false };
         await comparison.RunAsync(CancellationToken.None);
-        output.WriteLine(Report.Details(comparison));
+        output.WriteLine(SceneReport.Details(comparison));
 
         Assert.True(comparison.Failures.Count == 0, string.Join('\n', comparison.Failures));
         Assert.All(comparison.Results.First().Runs, static run =>

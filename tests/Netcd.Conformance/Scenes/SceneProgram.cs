@@ -44,7 +44,7 @@ internal static class SceneProgram
         }
     }
 
-    private static IEnumerable<Scene> ScenesOf(Dictionary<string, string> flags)
+    private static IEnumerable<FaultScene> ScenesOf(Dictionary<string, string> flags)
     {
         var seed = ulong.Parse(flags.GetValueOrDefault("--seed", "1"));
         return flags.TryGetValue("--seconds", out var seconds) ? [Repertoire.Clients(TimeSpan.FromSeconds(int.Parse(seconds)), ClientsPause)]
@@ -58,22 +58,22 @@ internal static class SceneProgram
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         var done = 0;
-        Console.WriteLine(Report.ClusterHead);
+        Console.WriteLine(SceneReport.ClusterHead);
         await Parallel.ForEachAsync(comparisons, new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = stop.Token }, async (comparison, token) =>
         {
             await comparison.RunAsync(token);
-            Console.WriteLine(string.Join('\n', Report.ClusterRows(comparison)));
+            Console.WriteLine(string.Join('\n', SceneReport.ClusterRows(comparison)));
             await Console.Error.WriteLineAsync(
                 $"{Interlocked.Increment(ref done)} of {comparisons.Count}: {comparison.Scene}{string.Concat(comparison.Failures.Select(static line => $"\n  {line}"))}");
             if (comparison.LogFolder is { } logs)
             {
-                await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(logs).FullName, $"{comparison.Scene.Name.Replace('/', ' ')}.md"), Report.Details(comparison), token);
+                await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(logs).FullName, $"{comparison.Scene.Name.Replace('/', ' ')}.md"), SceneReport.Details(comparison), token);
             }
         });
 
         if (comparisons is [var only])
         {
-            Console.WriteLine(string.Join('\n', ["", Report.ClientHead, .. Report.ClientRows(only)]));
+            Console.WriteLine(string.Join('\n', ["", SceneReport.ClientHead, .. SceneReport.ClientRows(only)]));
         }
 
         Print("in doubt", comparisons, static comparison => comparison.Doubts);

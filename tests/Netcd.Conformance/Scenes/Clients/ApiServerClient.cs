@@ -24,7 +24,7 @@ internal sealed class ApiServerClient : ISceneClient
     // After "too old resource version", an informer lists all objects again.
     private bool _listsAgain;
 
-    private ApiServerClient(Route route, string address)
+    private ApiServerClient(ClientRoute route, string address)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         File.WriteAllText(_folder.File("key"), key.ExportECPrivateKeyPem());
@@ -58,7 +58,7 @@ internal sealed class ApiServerClient : ISceneClient
 
     /// <param name="route">The way to etcd, without TLS or auth.</param>
     /// <param name="address">An address of this host that is not a loopback address.</param>
-    public static async Task<ApiServerClient> StartAsync(Route route, string address)
+    public static async Task<ApiServerClient> StartAsync(ClientRoute route, string address)
     {
         var client = new ApiServerClient(route, address);
         try

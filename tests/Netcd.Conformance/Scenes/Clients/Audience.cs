@@ -21,7 +21,7 @@ internal sealed class Audience(Stage stage, Stopwatch clock) : IAsyncDisposable
     /// <summary>Starts the clients, and waits until each has written a key and has seen it in its watch.</summary>
     public async Task StartAsync(Func<Task<long>> revision)
     {
-        var direct = new Route("", [.. stage.Scene.Faults[0].Endpoints(stage).Select(static member => member.ClientUrl)]) { Password = stage.Password };
+        var direct = new ClientRoute("", [.. stage.Scene.Faults[0].Endpoints(stage).Select(static member => member.ClientUrl)]) { Password = stage.Password };
         foreach (var route in stage.Scene.HasAllRoutes ? await AllRoutesAsync(direct) : [direct])
         {
             Add("etcdctl", route, new EtcdctlClient(route), ProcessInterval);
@@ -51,16 +51,16 @@ internal sealed class Audience(Stage stage, Stopwatch clock) : IAsyncDisposable
         await Task.WhenAll(_between.Select(static one => one.DisposeAsync().AsTask()));
     }
 
-    private async Task<Route[]> AllRoutesAsync(Route direct)
+    private async Task<ClientRoute[]> AllRoutesAsync(ClientRoute direct)
     {
         var balancer = await LoadBalancer.StartAsync(stage.Cluster);
         _between.Add(balancer);
-        Route[] routes = [direct, direct with { Name = "HAProxy", Endpoints = [balancer.Url], Certificates = balancer.Certificates }];
+        ClientRoute[] routes = [direct, direct with { Name = "HAProxy", Endpoints = [balancer.Url], Certificates = balancer.Certificates }];
         var proxy = await GrpcProxy.StartAsync(stage.Kinds[0], string.Join(',', direct.Endpoints));
         _between.Add(proxy);
         return [.. routes, direct with { Name = "gRPC proxy", Endpoints = [proxy.ClientUrl] }];
     }
 
-    private void Add(string name, Route route, ISceneClient client, TimeSpan interval) =>
+    private void Add(string name, ClientRoute route, ISceneClient client, TimeSpan interval) =>
         _sessions.Add(new ClientSession(route.Name.Length == 0 ? name : $"{name}, {route.Name}", client, interval, clock) { IsQuiet = () => stage.IsQuiet });
 }

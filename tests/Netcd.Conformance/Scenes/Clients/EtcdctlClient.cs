@@ -4,7 +4,7 @@ using Netcd.Conformance.Infrastructure;
 namespace Netcd.Conformance.Scenes.Clients;
 
 /// <summary>Real etcdctl, with one process per call, and one each for the watch, the lease and the lock.</summary>
-internal sealed class EtcdctlClient(Route route) : ISceneClient
+internal sealed class EtcdctlClient(ClientRoute route) : ISceneClient
 {
     private static readonly TimeSpan LockLimit = TimeSpan.FromSeconds(30);
 

@@ -3,7 +3,7 @@ using Netcd.Client;
 namespace Netcd.Conformance.Scenes.Clients;
 
 /// <summary>The client library of this project.</summary>
-internal sealed class OwnClient(Route route) : ISceneClient
+internal sealed class OwnClient(ClientRoute route) : ISceneClient
 {
     private readonly List<EtcdSession> _sessions = [];
 

@@ -27,7 +27,7 @@ internal sealed class ScriptClient : ISceneClient
     }
 
     /// <summary>Starts npm's etcd3, which uses grpc-js.</summary>
-    public static ScriptClient StartNode(Route route)
+    public static ScriptClient StartNode(ClientRoute route)
     {
         var modules = Path.Combine(Programs.Peers, "node", "node_modules");
         Needs.That(Directory.Exists(modules), "npm's etcd3 is missing");
@@ -35,7 +35,7 @@ internal sealed class ScriptClient : ISceneClient
     }
 
     /// <summary>Starts Debian's python-etcd3, which uses grpcio.</summary>
-    public static ScriptClient StartPython(Route route)
+    public static ScriptClient StartPython(ClientRoute route)
     {
         Needs.PythonModule("etcd3");
         return Start("/usr/bin/python3", "client.py", route, ("GRPC_VERBOSITY", "NONE"));
@@ -67,7 +67,7 @@ internal sealed class ScriptClient : ISceneClient
         _process.Dispose();
     }
 
-    private static ScriptClient Start(string program, string script, Route route, (string Name, string Value) variable)
+    private static ScriptClient Start(string program, string script, ClientRoute route, (string Name, string Value) variable)
     {
         Needs.ToStart(program);
         string[] arguments =

@@ -19,7 +19,7 @@ internal sealed class SceneRun(Stage stage, Audience audience, Referee referee, 
     /// <param name="kinds">The program of each member.</param>
     /// <param name="logFolder">Gets the logs of the members; null for none.</param>
     /// <param name="stop">Ends the run early.</param>
-    public static async Task<Outcome> PlayAsync(Scene scene, IReadOnlyList<ServerKind> kinds, string? logFolder, CancellationToken stop)
+    public static async Task<SceneOutcome> PlayAsync(FaultScene scene, IReadOnlyList<ServerKind> kinds, string? logFolder, CancellationToken stop)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var clock = Stopwatch.StartNew();
@@ -65,7 +65,7 @@ internal sealed class SceneRun(Stage stage, Audience audience, Referee referee, 
         }
     }
 
-    private async Task<Outcome> PlayAsync(List<Act> acts, CancellationTokenSource over)
+    private async Task<SceneOutcome> PlayAsync(List<Act> acts, CancellationTokenSource over)
     {
         await Task.Delay(Calm / 2, over.Token);
         await referee.StartAsync();
@@ -92,7 +92,7 @@ internal sealed class SceneRun(Stage stage, Audience audience, Referee referee, 
         var serving = await referee.ReadKeysAsync();
         var stored = serving.Values.Select(static answer => answer.Kvs.Select(static pair => pair.Key.ToStringUtf8()))
             .Aggregate((HashSet<string>?)null, static (common, keys) => [.. common?.Intersect(keys, StringComparer.Ordinal) ?? keys]);
-        return new Outcome([.. audience.Sessions.Select(session => session.Count(begin, end, stored))])
+        return new SceneOutcome([.. audience.Sessions.Select(session => session.Count(begin, end, stored))])
         {
             Outage = ClientSession.LongestGap(audience.Sessions.SelectMany(static session => session.Acknowledgements), begin, end),
             Terms = referee.Terms,

@@ -28,9 +28,9 @@ internal sealed class Stage : IAsyncDisposable
     private NamespaceNetwork? _network;
     private int _failedCommands;
 
-    private Stage(Scene scene, IReadOnlyList<ServerKind> kinds) => (Scene, Kinds) = (scene, kinds);
+    private Stage(FaultScene scene, IReadOnlyList<ServerKind> kinds) => (Scene, Kinds) = (scene, kinds);
 
-    public Scene Scene { get; }
+    public FaultScene Scene { get; }
 
     /// <summary>The programs that are judged, by the number of the member.</summary>
     public IReadOnlyList<ServerKind> Kinds { get; }
@@ -66,7 +66,7 @@ internal sealed class Stage : IAsyncDisposable
     /// <summary>How many commands of the operator have failed for good.</summary>
     public int FailedCommands => _failedCommands;
 
-    public static async Task<Stage> StartAsync(Scene scene, IReadOnlyList<ServerKind> kinds)
+    public static async Task<Stage> StartAsync(FaultScene scene, IReadOnlyList<ServerKind> kinds)
     {
         var stage = new Stage(scene, kinds);
         try

@@ -7,17 +7,17 @@ namespace Netcd.Conformance.Scenes.Verdicts;
 /// <summary>Plays a scene on several clusters at the same time, so that the machine's load is the same for all, and judges them.</summary>
 /// <param name="scene">The scene.</param>
 /// <param name="clusters">Their names. The first one called go is the standard for the others.</param>
-internal sealed class Comparison(Scene scene, IReadOnlyList<string> clusters)
+internal sealed class Comparison(FaultScene scene, IReadOnlyList<string> clusters)
 {
     /// <summary>A difference counts if it shows in so many rounds.</summary>
     public const int RoundsOfProof = 3;
 
-    private readonly List<Outcome>[] _runs = [.. clusters.Select(static _ => new List<Outcome>())];
+    private readonly List<SceneOutcome>[] _runs = [.. clusters.Select(static _ => new List<SceneOutcome>())];
     private readonly int _standard = clusters.ToList().IndexOf("go");
     private readonly List<string> _problems = [];
-    private List<(string Cluster, Finding Finding)> _first = [];
+    private List<(string Cluster, Shortfall Shortfall)> _first = [];
 
-    public Scene Scene => scene;
+    public FaultScene Scene => scene;
 
     /// <summary>The least number of rounds.</summary>
     public int Rounds { get; init; } = 1;
@@ -28,31 +28,31 @@ internal sealed class Comparison(Scene scene, IReadOnlyList<string> clusters)
     public string? LogFolder { get; init; }
 
     /// <summary>Plays the scene once. Tests of the verdict replace it.</summary>
-    public Func<Scene, IReadOnlyList<ServerKind>, string?, CancellationToken, Task<Outcome>> Play { get; init; } = SceneRun.PlayAsync;
+    public Func<FaultScene, IReadOnlyList<ServerKind>, string?, CancellationToken, Task<SceneOutcome>> Play { get; init; } = SceneRun.PlayAsync;
 
-    public IEnumerable<(string Cluster, IReadOnlyList<Outcome> Runs)> Results =>
-        clusters.Zip(_runs, static (cluster, runs) => (cluster, (IReadOnlyList<Outcome>)runs)).Where(static one => one.Item2.Count > 0);
+    public IEnumerable<(string Cluster, IReadOnlyList<SceneOutcome> Runs)> Results =>
+        clusters.Zip(_runs, static (cluster, runs) => (cluster, (IReadOnlyList<SceneOutcome>)runs)).Where(static one => one.Item2.Count > 0);
 
     /// <summary>Differences without an excuse, and runs that could not be judged.</summary>
     public IReadOnlyList<string> Failures =>
-        [.. _problems, .. Findings.Where(one => ExcuseFor(one.Finding) is null).Select(static one => $"{one.Cluster} is worse in {one.Finding}")];
+        [.. _problems, .. Findings.Where(one => ExcuseFor(one.Shortfall) is null).Select(static one => $"{one.Cluster} is worse in {one.Shortfall}")];
 
     public IReadOnlyList<string> Excused =>
-        [.. Findings.Where(one => ExcuseFor(one.Finding) is not null).Select(one => $"{one.Cluster} is worse in {one.Finding} ({ExcuseFor(one.Finding)})")];
+        [.. Findings.Where(one => ExcuseFor(one.Shortfall) is not null).Select(one => $"{one.Cluster} is worse in {one.Shortfall} ({ExcuseFor(one.Shortfall)})")];
 
     /// <summary>What is neither a failure nor proved to be fine.</summary>
     public IReadOnlyList<string> Doubts =>
     [
-        .. _first.Where(early => !Findings.Any(one => one.Cluster == early.Cluster && one.Finding.Measure == early.Finding.Measure))
-            .Select(static one => $"{one.Cluster} was worse at first, but not in every round: {one.Finding}"),
+        .. _first.Where(early => !Findings.Any(one => one.Cluster == early.Cluster && one.Shortfall.Measure == early.Shortfall.Measure))
+            .Select(static one => $"{one.Cluster} was worse at first, but not in every round: {one.Shortfall}"),
         .. Results.Where(static one => one.Runs.Any(static run => !run.IsDataChecked))
             .Select(static one => $"no member of {one.Cluster} served at the end, so its data was not checked"),
     ];
 
-    private IEnumerable<(string Cluster, Finding Finding)> Findings =>
+    private IEnumerable<(string Cluster, Shortfall Shortfall)> Findings =>
         from index in Enumerable.Range(0, clusters.Count)
         where index != _standard
-        from finding in Finding.Find(_runs[index], _standard < 0 ? [] : _runs[_standard], scene.KindsOf(clusters[index]).Any(static kind => kind != ServerKind.Netcd))
+        from finding in Shortfall.Find(_runs[index], _standard < 0 ? [] : _runs[_standard], scene.KindsOf(clusters[index]).Any(static kind => kind != ServerKind.Netcd))
         where IsTimed || finding.Measure.Evidence != Evidence.Timed
         select (clusters[index], finding);
 
@@ -64,11 +64,11 @@ internal sealed class Comparison(Scene scene, IReadOnlyList<string> clusters)
             _first = round == 1 ? [.. Findings] : _first;
         }
 
-        bool NeedsProof() => Findings.Any(one => one.Finding.Measure.Evidence != Evidence.Wrong && ExcuseFor(one.Finding) is null);
+        bool NeedsProof() => Findings.Any(one => one.Shortfall.Measure.Evidence != Evidence.Wrong && ExcuseFor(one.Shortfall) is null);
     }
 
     // Nothing excuses a wrong answer.
-    private string? ExcuseFor(Finding finding) => finding.Measure.Evidence == Evidence.Wrong ? null : scene.Faults
+    private string? ExcuseFor(Shortfall finding) => finding.Measure.Evidence == Evidence.Wrong ? null : scene.Faults
         .Select(static fault => (Kind: "the price of right answers", Excuse: fault.Price))
         .Concat(KnownFailures.Of(scene).Select(static excuse => (Kind: "a known failure", Excuse: (Excuse?)excuse)))
         .Where(one => one.Excuse?.Measures.Contains(finding.Measure) == true).Select(static one => $"{one.Kind}: {one.Excuse?.Reason}").FirstOrDefault();

@@ -10,10 +10,10 @@ namespace Netcd.Conformance.Scenes.Verdicts;
 public sealed class ComparisonTests
 {
     private static readonly ClientCounts Client = new("a") { Rate = 8 };
-    private static readonly Outcome Good = new([Client]) { LeaseDelay = TimeSpan.Zero };
-    private static readonly Outcome Failing = Good with { Clients = [Client with { Failed = 80 }] };
-    private static readonly Outcome Losing = Good with { Clients = [Client with { WritesLost = 1 }] };
-    private static readonly Scene Plain = new(ProcessFaults.KilledLeader);
+    private static readonly SceneOutcome Good = new([Client]) { LeaseDelay = TimeSpan.Zero };
+    private static readonly SceneOutcome Failing = Good with { Clients = [Client with { Failed = 80 }] };
+    private static readonly SceneOutcome Losing = Good with { Clients = [Client with { WritesLost = 1 }] };
+    private static readonly FaultScene Plain = new(ProcessFaults.KilledLeader);
 
     [Fact]
     public async Task A_difference_counts_if_the_best_of_three_rounds_is_worse_than_the_worst_of_etcd()
@@ -55,7 +55,7 @@ public sealed class ComparisonTests
     [Fact]
     public async Task A_price_excuses_only_its_own_figures_and_no_wrong_answer()
     {
-        var scene = new Scene(ProcessFaults.KilledLeader with { Price = new Excuse("a reason", [Measure.MembersDown, Measure.All[0]]) });
+        var scene = new FaultScene(ProcessFaults.KilledLeader with { Price = new Excuse("a reason", [Measure.MembersDown, Measure.All[0]]) });
         var down = await CompareAsync(scene, [Good with { MembersDown = 1 }], [Good]);
 
         Assert.Equal((1, 0), Count(down));
@@ -91,9 +91,9 @@ public sealed class ComparisonTests
 
     private static (int Rounds, int Failures) Count(Comparison comparison) => (comparison.Results.First().Runs.Count, comparison.Failures.Count);
 
-    private static async Task<Comparison> CompareAsync(Scene scene, Outcome[] ofNetcd, Outcome[] ofEtcd, bool isTimed = true)
+    private static async Task<Comparison> CompareAsync(FaultScene scene, SceneOutcome[] ofNetcd, SceneOutcome[] ofEtcd, bool isTimed = true)
     {
-        var (netcd, etcd) = (new Queue<Outcome>(ofNetcd), new Queue<Outcome>(ofEtcd));
+        var (netcd, etcd) = (new Queue<SceneOutcome>(ofNetcd), new Queue<SceneOutcome>(ofEtcd));
         var comparison = new Comparison(scene, ["netcd", "go"])
         {
             IsTimed = isTimed,

@@ -16,8 +16,8 @@ internal static class KnownFailures
     ];
 
     /// <summary>Whether a row is about a scene: it names one of its faults, and perhaps its supervisor or its size.</summary>
-    public static bool Covers(string name, Scene scene) =>
+    public static bool Covers(string name, FaultScene scene) =>
         scene.Faults.Any(fault => name == fault.Name || name == $"{fault.Name}, {scene.Supervisor}" || name == $"{fault.Name}, {scene.Size} members");
 
-    public static IEnumerable<Excuse> Of(Scene scene) => All.Where(row => Covers(row.Name, scene)).Select(static row => row.Excuse);
+    public static IEnumerable<Excuse> Of(FaultScene scene) => All.Where(row => Covers(row.Name, scene)).Select(static row => row.Excuse);
 }

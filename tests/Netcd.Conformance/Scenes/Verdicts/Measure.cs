@@ -49,7 +49,7 @@ internal sealed record Measure(string Name, Evidence Evidence)
     ];
 
     /// <summary>Returns the figure of a run; null if it has none.</summary>
-    public Func<Outcome, double?> OfCluster { get; private init; } = static _ => null;
+    public Func<SceneOutcome, double?> OfCluster { get; private init; } = static _ => null;
 
     /// <summary>Returns the figure of one client; null if it has none.</summary>
     public Func<ClientCounts, double?> OfClient { get; private init; } = static _ => null;

@@ -3,7 +3,7 @@ using Netcd.Conformance.Scenes.Clients;
 namespace Netcd.Conformance.Scenes.Verdicts;
 
 /// <summary>How one cluster came through a scene.</summary>
-internal sealed record Outcome(IReadOnlyList<ClientCounts> Clients)
+internal sealed record SceneOutcome(IReadOnlyList<ClientCounts> Clients)
 {
     /// <summary>The longest time in which no client had a write acknowledged.</summary>
     public TimeSpan Outage { get; init; }
@@ -42,7 +42,7 @@ internal sealed record Outcome(IReadOnlyList<ClientCounts> Clients)
     /// <summary>Whether the others have different hashes.</summary>
     public bool MembersDiffer { get; init; }
 
-    /// <summary>False if the members' logs lack <see cref="Scene.Reaction"/>.</summary>
+    /// <summary>False if the members' logs lack <see cref="FaultScene.Reaction"/>.</summary>
     public bool HasReacted { get; init; } = true;
 
     /// <summary>The last log lines of the processes that exited.</summary>

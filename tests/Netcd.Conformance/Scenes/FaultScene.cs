@@ -6,7 +6,7 @@ using Netcd.Conformance.Scenes.Supervisors;
 namespace Netcd.Conformance.Scenes;
 
 /// <summary>A bad day: one fault or two, in a cluster under a supervisor. Both programs get the same.</summary>
-internal sealed record Scene(params Fault[] Faults)
+internal sealed record FaultScene(params Fault[] Faults)
 {
     /// <summary>Chooses which member leads, and which ones the faults hit.</summary>
     public ulong Seed { get; init; } = 1;

@@ -5,7 +5,7 @@ namespace Netcd.Conformance.Scenes.Clients;
 /// <summary>How clients reach a cluster.</summary>
 /// <param name="Name">The name in results; empty if they connect to the members.</param>
 /// <param name="Endpoints">The URLs.</param>
-internal sealed record Route(string Name, IReadOnlyList<string> Endpoints)
+internal sealed record ClientRoute(string Name, IReadOnlyList<string> Endpoints)
 {
     public TestCertificates? Certificates { get; init; }
 

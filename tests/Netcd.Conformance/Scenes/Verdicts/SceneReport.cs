@@ -3,7 +3,7 @@ using Netcd.Conformance.Scenes.Clients;
 namespace Netcd.Conformance.Scenes.Verdicts;
 
 /// <summary>The results as Markdown tables, with the medians of all rounds.</summary>
-internal static class Report
+internal static class SceneReport
 {
     public static readonly string ClusterHead = Head(
         "disturbance", "cluster", "without writes", "slowest answer", "terms", "caught up after", "memory", "ended", "failed calls",
@@ -14,7 +14,7 @@ internal static class Report
 
     public static IEnumerable<string> ClusterRows(Comparison comparison) => comparison.Results.Select(result =>
     {
-        double Of(Func<Outcome, double> figure) => Median(result.Runs, figure);
+        double Of(Func<SceneOutcome, double> figure) => Median(result.Runs, figure);
         return Row(
             comparison.Scene, result.Cluster, Seconds(Of(static run => run.Outage.TotalSeconds)),
             Seconds(Of(static run => run.Clients.Max(static client => client.SlowestAnswer.TotalSeconds))), Of(static run => run.Terms),
