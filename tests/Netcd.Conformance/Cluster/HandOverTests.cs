@@ -42,8 +42,7 @@ public sealed class HandOverTests
     {
         await using var cluster = await StartAsync(others, "--leader-priority=-1");
         var distant = cluster.Members[0];
-        await AskToLeadAsync(cluster, distant);
-        await distant.Server.WaitForLogAsync("a member with a higher --leader-priority", TimeSpan.FromMinutes(2));
+        await MoveLeadUntilPriorityActsAsync(cluster, distant);
         await EtcdCluster.UntilAsync("the distant member still leads", async () => await cluster.LeaderAsync() != distant);
     }
 
@@ -54,18 +53,28 @@ public sealed class HandOverTests
     {
         await using var cluster = await StartAsync(others, "--leader-priority=1");
         var preferred = cluster.Members[0];
-        await AskToLeadAsync(cluster, cluster.Members[1]);
-        await preferred.Server.WaitForLogAsync("a member with a higher --leader-priority", TimeSpan.FromMinutes(2));
+        await MoveLeadUntilPriorityActsAsync(cluster, cluster.Members[1]);
         await EtcdCluster.UntilAsync("the preferred member does not lead", async () => await cluster.LeaderAsync() == preferred);
     }
 
     private static Task<EtcdCluster> StartAsync(ServerKind others, string flag) => EtcdCluster.StartAsync(
         new ClusterOptions(ServerKind.Netcd, others, others) { FlagsOf = number => number == 1 ? [flag] : [] });
 
-    // The lead may move on at any time, and calls may fail meanwhile.
-    private static Task AskToLeadAsync(EtcdCluster cluster, ManagedMember target)
+    // The lead may move on within milliseconds. Then nobody sees the target lead, and etcd never answers the request.
+    private static async Task MoveLeadUntilPriorityActsAsync(EtcdCluster cluster, ManagedMember target)
     {
         cluster.ExpectFailures();
-        return cluster.MoveLeaderAsync(target);
+        var (before, id) = (Actions(), (await target.Client.StatusAsync()).Header.MemberId);
+        await EtcdCluster.UntilAsync("the member with a priority has not acted", async () =>
+        {
+            if (await cluster.LeaderAsync() is var leader && leader != target && Actions() == before)
+            {
+                await cluster.Ctl(leader).RunAsync("--command-timeout=3s", "move-leader", $"{id:x}");
+            }
+
+            return Actions() > before;
+        });
+
+        int Actions() => cluster.Members[0].Server.Log.AsSpan().Count("a member with a higher --leader-priority");
     }
 }
