@@ -274,13 +274,12 @@ internal sealed class DaemonMember : IAsyncDisposable
         var webAddresses = ListenAddress.Of(_options.ListenClientHttpUrls);
         ListenAddress[] all = [.. addresses, .. webAddresses];
 
-        // gRPC clients keep sending to a member that answers with errors. They leave one that they cannot connect to.
         var serves = !_member!.Damage.LacksDatabase; // Not null, like the API.
         var host = await StartAsync(all, new GrpcHostOptions
         {
             Listeners =
             [
-                .. addresses.Select(address => Listener(address, tls, "client", slots, serves, !hasHttp || !serves)),
+                .. addresses.Select(address => Listener(address, tls, "client", slots, true, !hasHttp || !serves)),
                 .. webAddresses.Select(address => Listener(address, tls, "client", slots, servesGrpc: false)),
             ],
             Methods = api.Methods,
@@ -369,6 +368,7 @@ internal sealed class DaemonMember : IAsyncDisposable
             AllowsPlaintext = address.HasPlaintext,
             Kind = kind,
             UnsentBytesMax = kind == "peer" ? PeerOptions.UnsentBytesMax : null,
+            AdmitsHttp2 = kind == "client" && _member?.Damage.LacksDatabase == true ? Task.FromResult(false) : null,
             ServesGrpc = servesGrpc,
             ServesWeb = servesWeb,
         };

@@ -9,6 +9,7 @@ using Netcd.Daemon.Process;
 using Netcd.Daemon.Serving;
 using Netcd.Native.Processes;
 using Netcd.Server.Damage;
+using Netcd.Server.Opening;
 
 namespace Netcd.Daemon;
 
@@ -20,6 +21,7 @@ internal static class Launcher
 {
     private const int ExitUsage = 2;
     private const int ExitFailure = 1;
+    private const int ExitPanic = 2;
 
     public static async Task<int> RunAsync(string[] arguments)
     {
@@ -411,7 +413,7 @@ internal static class Launcher
     {
         provider.Write(LogLevel.Critical, "daemon/main", "fatal error; stopping the process", [], failure);
         QueuedLogStream.DrainAll(QueuedLogStream.ExitTimeout);
-        Environment.Exit(ExitFailure);
+        Environment.Exit(failure is LostLogException ? ExitPanic : ExitFailure);
     }
 
     private static void Report(DaemonOptions options, ILogger logger)

@@ -133,6 +133,13 @@ internal sealed partial class RaftCore
 
     private StepResult HandleHeartbeat(Message message)
     {
+        if (message.Commit > Log.LastIndex && LostEntries is null or { IsReported: true })
+        {
+            // A leader sends the commit index only up to the entries that this member has acknowledged.
+            LostEntries = new Elections.LostEntries(Term, message.Commit, IsReported: true).With(LostEntries);
+            return StepResult.LogLost;
+        }
+
         if (LostEntries is not null)
         {
             // The leader may count on entries that are gone. If they had replaced others, those are back in their
@@ -141,14 +148,6 @@ internal sealed partial class RaftCore
             {
                 return StepResult.Accepted;
             }
-        }
-        else if (message.Commit > Log.LastIndex)
-        {
-            // A leader sends the commit index only up to the entries that this member has acknowledged, so this member
-            // has lost some. Upstream ends the process here, which would let any peer's message do so.
-            _acknowledgedIndex = LogIndex.Max(_acknowledgedIndex, message.Commit);
-            WarnOfLostLog();
-            return StepResult.Malformed;
         }
         else
         {
@@ -201,22 +200,6 @@ internal sealed partial class RaftCore
             // the leader step down.
             BecomeFollower(Term.Next, MemberId.None);
         }
-    }
-
-    // Heartbeats come ten times a second and with every read, so do not warn every time.
-    private void WarnOfLostLog()
-    {
-        if (_lostLogWarning != 0 && _ticks - _lostLogWarning < RaftLimits.LostLogWarningTicks)
-        {
-            return;
-        }
-
-        _lostLogWarning = _ticks;
-        _logger.Write(
-            RaftLogLevel.Error,
-            $"{Id} tocommit({_acknowledgedIndex}) is out of range [lastIndex({Log.LastIndex})]. Was the raft log "
-            + $"corrupted, truncated, or lost? This member does not vote or serve new data until its log is "
-            + $"complete again. If its disk was lost, remove it from the cluster and add a new member in its place");
     }
 
     private StepResult StepFollower(Message message)
@@ -358,7 +341,7 @@ internal sealed partial class RaftCore
             return;
         }
 
-        if (IsLogLost || LostEntries is not null)
+        if (LostEntries is not null)
         {
             // Otherwise it would keep its lease on a leader that is gone, and ignore all candidates.
             Leader = MemberId.None;
@@ -455,7 +438,7 @@ internal sealed partial class RaftCore
             return;
         }
 
-        var granted = canVote && !IsLogLost && Log.IsUpToDate(new EntryId(message.LogTerm, message.Index))
+        var granted = canVote && Log.IsUpToDate(new EntryId(message.LogTerm, message.Index))
             && LostEntries?.AreIn(message.LogTerm, message.Index) != false;
         _logger.Write(
             RaftLogLevel.Information,
@@ -535,7 +518,7 @@ internal sealed partial class RaftCore
         }
 
         // A leader that counts on lost entries answers each rejection with the same append at once.
-        if ((IsLogLost || LostEntries is not null) && _lastRejection == (message.Index, _ticks))
+        if (LostEntries is not null && _lastRejection == (message.Index, _ticks))
         {
             return;
         }

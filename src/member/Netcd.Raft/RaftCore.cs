@@ -37,10 +37,6 @@ internal sealed partial class RaftCore
     // Drawn again at each change of role, because different timeouts are what ends split votes (paper, section 5.2).
     private int _randomizedElectionTicks;
 
-    // According to a leader, this member acknowledged the entries up to here. If its log ends earlier, it has lost
-    // some, and its vote could elect a leader without them. It therefore does not vote until it has them again.
-    private LogIndex _acknowledgedIndex;
-
     // While entries are lost: since which tick the leader counts on acknowledgements from before the start; 0 if it
     // does not. How often this member has asked for another leader, and the first tick at which it may ask again.
     private ulong _overestimatedSince;
@@ -48,9 +44,8 @@ internal sealed partial class RaftCore
     private ulong _nextTransferRequest;
     private (LogIndex Index, ulong Tick) _lastRejection;
 
-    // Ticks since the start, and the tick of the last warning about lost entries; 0 for never.
+    // Ticks since the start.
     private ulong _ticks = 1;
-    private ulong _lostLogWarning;
 
     // Leader only. Index of the newest conf change that may be unapplied. The next one is rejected until it is applied.
     private LogIndex _pendingConfIndex;
@@ -139,8 +134,6 @@ internal sealed partial class RaftCore
     public SoftState SoftState => new(Leader, Role);
 
     public HardState HardState => new(Term, Vote, Log.Committed);
-
-    private bool IsLogLost => Log.LastIndex < _acknowledgedIndex;
 
     private bool IsLeader => Role == RaftRole.Leader;
 

@@ -21,9 +21,6 @@ internal static class RaftLimits
     /// <summary>Highest index of a message; leaves room for all entries that can follow.</summary>
     public const ulong IndexMax = long.MaxValue;
 
-    /// <summary>Ticks between two warnings about missing entries: a minute with the usual tick.</summary>
-    public const ulong LostLogWarningTicks = 600;
-
     /// <summary>
     /// Election timeouts between two requests for another leader by a member that has lost entries. A transfer to a
     /// member that is down stops proposals for one timeout.

@@ -92,6 +92,9 @@ public sealed class RaftNode
     /// </summary>
     public bool LacksLostEntries => _core.LostEntries is not null;
 
+    /// <summary>The entries that the log has lost; null if it is complete.</summary>
+    public Elections.LostEntries? LostEntries => _core.LostEntries;
+
     internal RaftCore Core => _core;
 
     /// <summary>

@@ -20,4 +20,10 @@ public enum StepResult
 
     /// <summary>The message contradicts itself or the protocol. Nothing was changed.</summary>
     Malformed = 4,
+
+    /// <summary>
+    /// The leader counts on entries that this member has acknowledged and no longer has. It will not send them again,
+    /// so the member must store <see cref="RaftNode.LostEntries"/> and end.
+    /// </summary>
+    LogLost = 5,
 }

@@ -469,6 +469,12 @@ public sealed class Member : IMember, IDisposable
             _core.FlushAnswers)
         {
             LogCompleted = () => LossMark.Delete(options.Disk, _core.Layout),
+            LogLost = (lost, last) =>
+            {
+                // After a restart, its vote must not elect a leader that lacks those entries either.
+                new LossMark(lost.Term, lost).Write(options.Disk, _core.Layout);
+                throw new LostLogException(lost.Index, last, options.Name);
+            },
         };
         var logLoop = new LogLoop(logWriter, _core.Raft, options.Runtime, _core.Lifetime.Fail);
         var writes = new PendingWrites(logWriter, logLoop, options.Time);

@@ -37,6 +37,13 @@ public sealed class ListenerOptions
     /// </summary>
     public bool ServesWeb { get; init; } = true;
 
+    /// <summary>
+    /// Whether new connections may use HTTP/2; null for always. They get no answer until it is known, and are reset if
+    /// it is false. gRPC clients keep sending calls to a server that refuses them, but avoid one that has not answered
+    /// their preface. Until it is true, clients that offer both in ALPN get HTTP/1.1.
+    /// </summary>
+    public Task<bool>? AdmitsHttp2 { get; init; }
+
     /// <summary>Answers the web requests of this listener, instead of <see cref="GrpcHostOptions.Web"/>.</summary>
     public Microsoft.AspNetCore.Http.RequestDelegate? Web { get; init; }
 

@@ -1,18 +1,15 @@
-using System.Globalization;
 using Netcd.Conformance.Infrastructure;
 
 namespace Netcd.Conformance.Cluster;
 
 /// <summary>
 /// A voter that lost its disk and is started again with its old ID. The leader still counts on the entries that the
-/// voter had, so it cannot get the log again before another member leads. Until then, real etcd crashes at each start,
-/// and netcd waits.
+/// voter had, so it cannot get the log again before another member leads. Until then, it exits at each start,
+/// as etcd does.
 /// </summary>
 public sealed class LostMemberTests
 {
     private const int Keys = 20;
-
-    private static readonly TimeSpan PatienceWithLeader = TimeSpan.FromSeconds(10);
 
     [Theory]
     [InlineData(ServerKind.Go, ServerKind.Netcd)]
@@ -20,7 +17,9 @@ public sealed class LostMemberTests
     public async Task A_voter_that_lost_its_disk_recovers_once_another_member_leads(
         ServerKind first, ServerKind second)
     {
-        await using var cluster = await EtcdCluster.StartAsync(new ClusterOptions(first, second, ServerKind.Netcd));
+        // An election by chance would let the member catch up.
+        await using var cluster = await EtcdCluster.StartAsync(
+            new ClusterOptions(first, second, ServerKind.Netcd) { Flags = ["--election-timeout=5000"] });
         var (leader, next, lost) = (cluster.Members[0], cluster.Members[1], cluster.Members[2]);
         await cluster.MoveLeaderAsync(leader);
         for (var i = 0; i < Keys; i++)
@@ -31,38 +30,21 @@ public sealed class LostMemberTests
         await lost.KillAsync();
         lost.LoseDisk();
         lost.JoinsExisting = true;
-        lost.Launch();
-
-        // On a busy machine, another member may already have become the leader.
-        await EtcdCluster.UntilAsync(
-            "the member says nothing of its log",
-            () => Task.FromResult(
-                lost.Server.Log.Contains("is out of range [lastIndex(0)]", StringComparison.Ordinal) || IsReady(lost)));
-        await leader.Client.PutAsync("without", "it");
-        await EtcdCluster.UntilAsync("the member does not catch up", async () =>
+        for (var start = 0; start < 2; start++)
         {
-            if (!IsReady(lost))
-            {
-                await MoveLeaderAsync(cluster, leader, next);
-                await Task.WhenAny(lost.Server.WaitReadyAsync(), Task.Delay(PatienceWithLeader));
-            }
+            lost.Launch();
+            Assert.Equal(2, await lost.Server.WaitForExitAsync());
+            Assert.Contains("is out of range [lastIndex(0)]", lost.Server.Log, StringComparison.Ordinal);
+            Assert.True(File.Exists($"{lost.DataDirectory}/member/lost-entries"));
+        }
 
-            return IsReady(lost);
-        });
+        await leader.Client.PutAsync("without", "it");
+        await cluster.MoveLeaderAsync(next);
+        await lost.StartAsync();
         await cluster.WaitHealthyAsync();
         var last = await lost.Client.RangeAsync(new() { Key = V3Client.Bytes($"k{Keys - 1}") });
         Assert.Equal($"v{Keys - 1}", Assert.Single(last.Kvs).Value.ToStringUtf8());
         await cluster.AssertSameHashesAsync();
-    }
-
-    private static bool IsReady(ManagedMember member) =>
-        member.Server.Log.Contains("ready to serve client requests", StringComparison.Ordinal);
-
-    private static async Task MoveLeaderAsync(EtcdCluster cluster, ManagedMember one, ManagedMember other)
-    {
-        var leader = await cluster.LeaderAmongAsync([one, other]);
-        var target = await (leader == one ? other : one).Client.StatusAsync();
-        await cluster.Ctl(leader).RunAsync(
-            "move-leader", target.Header.MemberId.ToString("x", CultureInfo.InvariantCulture));
+        Assert.False(File.Exists($"{lost.DataDirectory}/member/lost-entries"));
     }
 }

@@ -127,6 +127,29 @@ public sealed partial class QuarantineTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public async Task No_call_fails_beside_a_member_in_quarantine(bool tls)
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Tls = tls, Flags = ["--auto-repair=false"] });
+        var victim = cluster.Members[2];
+        await victim.StopAsync();
+        await new DamagedFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
+        await cluster.WaitHealthyAsync();
+        victim.Launch();
+        await victim.Server.WaitForLogAsync("this member stays in quarantine", Limit);
+
+        for (var i = 0; i < 15; i++)
+        {
+            Assert.Equal("OK\n", await cluster.Ctl().OkAsync("put", "key", "value"));
+        }
+
+        // curl offers HTTP/2 too, like Prometheus and the kubelet.
+        string[] files = [.. cluster.ClientFlags.SelectMany(static flag => flag.Split('=', 2))];
+        Assert.Equal("ok\n", (await ProcessRunner.RunAsync("curl", ["-sS", "--noproxy", "*", .. files, $"{victim.ClientUrl}/livez"])).Output);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public async Task A_lone_member_serves_its_other_keys_saves_no_snapshot_and_lets_the_value_be_overwritten(bool runs)
     {
         await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1) with { Flags = ["--backend-batch-interval=1h"] });

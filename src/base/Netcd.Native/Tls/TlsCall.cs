@@ -39,6 +39,12 @@ internal sealed unsafe class TlsCall
     /// </summary>
     internal int ReadsLeft { get; set; }
 
+    /// <summary>Set for each step of a handshake: <see cref="TlsSession.PrefersHttp1"/>.</summary>
+    internal bool PrefersHttp1 { get; set; }
+
+    /// <summary>The setting of the handshake that runs on this thread.</summary>
+    internal static bool IsHttp1Preferred => _current is { PrefersHttp1: true };
+
     /// <summary>Returns a BIO that uses the callbacks; 0 if there is no memory.</summary>
     internal static nint NewBio()
     {

@@ -90,15 +90,17 @@ public sealed unsafe class TlsContext : SafeHandleZeroOrMinusOneIsInvalid
             .Select(static suite => Marshal.PtrToStringUTF8(LibSsl.OPENSSL_cipher_name(suite.ToString())))
             .Where(static name => name != "(NONE)"));
 
-    // Selects h2, or else http/1.1, from names that each follow their length (RFC 7301).
+    // Selects h2 or http/1.1, as the session prefers, from names that each follow their length (RFC 7301).
     [UnmanagedCallersOnly]
     private static int SelectProtocol(nint session, byte** name, byte* length, byte* offer, uint offerBytes, nint state)
     {
         var result = NoCommonProtocol;
+        var first = TlsCall.IsHttp1Preferred ? "http/1.1"u8 : "h2"u8;
+        var second = TlsCall.IsHttp1Preferred ? "h2"u8 : "http/1.1"u8;
         for (var at = 0; at < offerBytes && at + 1 + offer[at] <= offerBytes; at += 1 + offer[at])
         {
             var offered = new ReadOnlySpan<byte>(offer + at + 1, offer[at]);
-            if (offered.SequenceEqual("h2"u8) || (result != ProtocolSelected && offered.SequenceEqual("http/1.1"u8)))
+            if (offered.SequenceEqual(first) || (result != ProtocolSelected && offered.SequenceEqual(second)))
             {
                 *name = offer + at + 1;
                 *length = offer[at];

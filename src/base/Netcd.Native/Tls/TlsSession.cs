@@ -48,6 +48,9 @@ public sealed unsafe class TlsSession : IDisposable
         LibSsl.SSL_set_msg_callback(_session, &TlsCall.Observe);
     }
 
+    /// <summary>Whether a server selects HTTP/1.1 for a client that offers HTTP/2 too.</summary>
+    public bool PrefersHttp1 { get; init; }
+
     /// <summary>Whether the other side has sent its closing alert.</summary>
     public bool HasPeerEnded { get; private set; }
 
@@ -101,6 +104,7 @@ public sealed unsafe class TlsSession : IDisposable
         fixed (byte* input = received)
         {
             var call = TlsCall.Begin(input, received.Length, output, verify);
+            call.PrefersHttp1 = PrefersHttp1;
             var isComplete = (_isServer ? LibSsl.SSL_accept(session) : LibSsl.SSL_connect(session)) == 1;
             consumed = received.Length - call.InputBytes;
             _hasFailed |= !isComplete && !call.IsStarved;

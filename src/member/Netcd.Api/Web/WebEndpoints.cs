@@ -68,6 +68,13 @@ internal sealed class WebEndpoints
             path = string.Concat(GatewayPrefix, path.AsSpan(OldGatewayPrefix.Length));
         }
 
+        // Clients of the gateway go to another member after a lost connection, but not after an answer.
+        if (_api.Member.Damage.IsQuarantined && path.StartsWith(GatewayPrefix, StringComparison.Ordinal))
+        {
+            context.Abort();
+            return Task.CompletedTask;
+        }
+
         if (_access.TryAnswer(context, path, out var answer))
         {
             return answer;

@@ -1,3 +1,6 @@
+using Netcd.Base;
+using Netcd.Raft;
+using Netcd.Raft.Elections;
 using Netcd.Server.Changes;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;
@@ -28,4 +31,7 @@ internal sealed record RaftLinks(
 {
     /// <summary>Called once, in a write, when a log that had lost entries is complete and durable again.</summary>
     public Action? LogCompleted { get; init; }
+
+    /// <summary>Called with the last entry of the log after <see cref="StepResult.LogLost"/>. It throws.</summary>
+    public Action<LostEntries, LogIndex>? LogLost { get; init; }
 }

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Raft;
+using Netcd.Raft.Elections;
 using Netcd.Raft.Log;
 using Netcd.Scheduling;
 using Netcd.Server.CatchUp;
@@ -33,6 +34,7 @@ internal sealed class RaftLoop : ILoop
     private readonly IApplier _applier;
     private readonly IRaftObserver _observer;
     private readonly Action _flushAnswers;
+    private readonly Action<LostEntries, LogIndex>? _logLost;
 
     // Appends that have just become durable, on their way into the storage.
     private readonly List<StorageAppend> _durable = [];
@@ -73,6 +75,7 @@ internal sealed class RaftLoop : ILoop
         (_inbox, _status, var pending, _intake, _outbox, _applier, _observer, var rules, _flushAnswers) = links;
         _node = node;
         _logCompleted = node.LacksLostEntries ? links.LogCompleted : null;
+        _logLost = links.LogLost;
         _storage = storage;
         _retention = retention;
         _reads = reads;
@@ -334,7 +337,11 @@ internal sealed class RaftLoop : ILoop
                 break;
             case RaftInputKind.Message:
                 _intake.Return(input);
-                _node.Step(input.Message);
+                if (_node.Step(input.Message) == StepResult.LogLost && _node.LostEntries is { } lost)
+                {
+                    _logLost?.Invoke(lost, _node.LastIndex);
+                }
+
                 break;
             case RaftInputKind.PeerProposal:
                 _peerProposals.Add(input);

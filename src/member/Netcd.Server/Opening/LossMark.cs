@@ -7,14 +7,16 @@ using Netcd.Server.Boot;
 namespace Netcd.Server.Opening;
 
 /// <summary>
-/// The file <c>member/lost-entries</c>, which keeps a member abstaining across restarts after its log was cut. It is
-/// durable before the cut, and deleted once the log is complete again. docs/formats/wal.md has its bytes.
+/// The file <c>member/lost-entries</c>, which keeps a member abstaining across restarts after its log was cut, or a
+/// leader has reported a loss. It is durable before the cut or the exit, and deleted once the log is complete again.
+/// docs/formats/wal.md has its bytes.
 /// </summary>
 /// <param name="Term">The highest term in which the member may have voted, as far as its files tell.</param>
 /// <param name="Entries">Where the log ended.</param>
 internal sealed record LossMark(Term Term, LostEntries Entries)
 {
-    private const uint Version = 1;
+    private const uint VersionOfCut = 1;
+    private const uint VersionOfReport = 2;
     private const int CrcOffset = 28;
     private const int Bytes = CrcOffset + sizeof(uint);
 
@@ -31,7 +33,8 @@ internal sealed record LossMark(Term Term, LostEntries Entries)
         using var file = disk.Open(PathIn(layout), DiskOpenMode.Read);
         var bytes = new byte[Bytes];
         file.Read(0, bytes);
-        var mark = new LossMark(new Term(At(4)), new LostEntries(new Term(At(12)), new LogIndex(At(20))));
+        var entries = new LostEntries(new Term(At(12)), new LogIndex(At(20)), IsReported: bytes[0] == VersionOfReport);
+        var mark = new LossMark(new Term(At(4)), entries);
         return bytes.AsSpan().SequenceEqual(mark.Encode()) ? mark : new LossMark(Term.Zero, LostEntries.Unknown);
 
         ulong At(int offset) => BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(offset));
@@ -47,9 +50,8 @@ internal sealed record LossMark(Term Term, LostEntries Entries)
     }
 
     /// <summary>Returns a mark that covers both losses.</summary>
-    internal LossMark With(LossMark? other) => other is null ? this : new LossMark(
-        Term > other.Term ? Term : other.Term,
-        other.Entries.AreIn(Entries.Term, Entries.Index) ? Entries : other.Entries);
+    internal LossMark With(LossMark? other) =>
+        other is null ? this : new LossMark(Term > other.Term ? Term : other.Term, Entries.With(other.Entries));
 
     internal void Write(IDisk disk, DataLayout layout)
     {
@@ -67,7 +69,7 @@ internal sealed record LossMark(Term Term, LostEntries Entries)
     private byte[] Encode()
     {
         var bytes = new byte[Bytes];
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Version);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Entries.IsReported ? VersionOfReport : VersionOfCut);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(4), Term.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(12), Entries.Term.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(20), Entries.Index.Value);

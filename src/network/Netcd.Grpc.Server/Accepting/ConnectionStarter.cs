@@ -54,8 +54,11 @@ internal sealed class ConnectionStarter(
     {
         switch (protocol)
         {
-            case WireProtocol.Http2:
+            case WireProtocol.Http2 when await AdmitsHttp2Async(connection):
                 await http2(connection);
+                break;
+            case WireProtocol.Http2:
+                connection.Abort();
                 break;
             case WireProtocol.Http1:
                 await ServeHttp1Async(connection);
@@ -70,6 +73,9 @@ internal sealed class ConnectionStarter(
                 break;
         }
     }
+
+    private Task<bool> AdmitsHttp2Async(ConnectionContext connection) =>
+        listener.AdmitsHttp2?.WaitAsync(connection.ConnectionClosed) ?? Task.FromResult(true);
 
     private async Task ServeHttp1Async(ConnectionContext connection)
     {
@@ -118,7 +124,8 @@ internal sealed class ConnectionStarter(
             }
         }
 
-        using var handshake = new TlsHandshake(connection, server, patience);
+        var prefersHttp1 = listener.AdmitsHttp2 is not (null or { IsCompletedSuccessfully: true, Result: true });
+        using var handshake = new TlsHandshake(connection, server, patience, prefersHttp1);
         if (!await handshake.RunAsync(listener, logger))
         {
             return WireProtocol.Closed;

@@ -12,12 +12,13 @@ using Netcd.Tls.Serving;
 namespace Netcd.Grpc.Server.Accepting;
 
 /// <summary>Passes the bytes of a TLS handshake between a connection and <see cref="ServerHandshake"/>.</summary>
-internal sealed class TlsHandshake(PolledConnection connection, TlsServer server, Patience patience) : IDisposable
+internal sealed class TlsHandshake(PolledConnection connection, TlsServer server, Patience patience, bool prefersHttp1)
+    : IDisposable
 {
     private const string Closed = "EOF";
     private const string Reset = "read: connection reset by peer";
 
-    private readonly ServerHandshake _handshake = new(server);
+    private readonly ServerHandshake _handshake = new(server) { PrefersHttp1 = prefersHttp1 };
 
     /// <summary>
     /// Performs the handshake, turns on encryption, and sets the <see cref="PeerIdentity"/> and Kestrel's TLS features

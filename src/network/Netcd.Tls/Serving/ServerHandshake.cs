@@ -12,6 +12,9 @@ public sealed class ServerHandshake(TlsServer server) : IDisposable
     private VerifiedClients? _clients;
     private string? _refusal;
 
+    /// <inheritdoc cref="TlsSession.PrefersHttp1"/>
+    public bool PrefersHttp1 { get; init; }
+
     /// <summary>Whether <see cref="Step"/> has been called.</summary>
     public bool HasBegun => _clients is not null;
 
@@ -31,7 +34,7 @@ public sealed class ServerHandshake(TlsServer server) : IDisposable
         if (_session is null)
         {
             (var context, _clients) = server.Current();
-            _session = new TlsSession(context);
+            _session = new TlsSession(context) { PrefersHttp1 = PrefersHttp1 };
         }
 
         try

@@ -246,7 +246,8 @@ public sealed class RaftNodeTests
     {
         var lone = new LoneNode();
         var heartbeat = new Message { Type = MessageType.Heartbeat, Term = new Term(1), Commit = new LogIndex(2) };
-        Assert.Equal(StepResult.Malformed, lone.Step(2, MessageType.Heartbeat, heartbeat));
+        Assert.Equal(StepResult.LogLost, lone.Step(2, MessageType.Heartbeat, heartbeat));
+        Assert.Equal(new Netcd.Raft.Elections.LostEntries(new Term(1), new LogIndex(2), IsReported: true), lone.Node.LostEntries);
         Assert.Empty(lone.Drain());
 
         // Member 3 lacks the entries too. With this vote it would become leader and replace them.
@@ -264,25 +265,6 @@ public sealed class RaftNodeTests
             Type = MessageType.Vote, Term = new Term(4), LogTerm = new Term(1), Index = new LogIndex(2),
         });
         Assert.False(Assert.Single(lone.Drain()).Reject);
-    }
-
-    [Fact]
-    public void Lost_log_is_reported_once_a_minute_and_not_at_every_heartbeat()
-    {
-        var log = new ErrorLog();
-        var lone = new LoneNode(logger: log);
-        var heartbeat = new Message { Type = MessageType.Heartbeat, Term = new Term(1), Commit = new LogIndex(2) };
-        for (var tick = 0; tick < 1500; tick++)
-        {
-            lone.Tick(1);
-            lone.Step(2, MessageType.Heartbeat, heartbeat);
-        }
-
-        Assert.Equal(3, log.Lines.Count);
-        Assert.All(log.Lines, line => Assert.StartsWith(
-            "1 tocommit(2) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?",
-            line,
-            StringComparison.Ordinal));
     }
 
     [Theory]

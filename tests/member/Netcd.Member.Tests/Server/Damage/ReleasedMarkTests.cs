@@ -60,5 +60,16 @@ public sealed class ReleasedMarkTests : IDisposable
             recovery.Former.Select(one => $"{one.Id} {one.Name} {string.Join(',', one.PeerUrls)} {one.WasSeen}"));
     }
 
+    [Fact]
+    public void The_mark_of_a_loss_that_a_leader_has_reported_opens()
+    {
+        Directory.CreateDirectory(_directory.File("reported/member"));
+        File.WriteAllBytes(_directory.File("reported/member/lost-entries"), Convert.FromHexString("02000000020000000000000002000000000000001c0000000000000013b6d9c1"));
+
+        Assert.Equal(
+            new LossMark(new Term(2), new LostEntries(new Term(2), new LogIndex(28), IsReported: true)),
+            LossMark.Read(RealDisk.Instance, Layout("reported")));
+    }
+
     private DataLayout Layout(string folder) => new(_directory.File(folder), null);
 }
