@@ -128,7 +128,7 @@ public sealed partial class ArchitectureTests
             where file.StartsWith(Server, StringComparison.Ordinal) && WritableStore().IsMatch(Checkout.Text(file))
             where !allowed.Any(path => file.StartsWith(Server + path, StringComparison.Ordinal))
             select file);
-        Assert.DoesNotMatch(WritableStore(), Checkout.Text(Server + "Shared/MemberCore.cs").Replace("BootResult boot,", "", StringComparison.Ordinal));
+        Assert.DoesNotMatch(WritableStore(), Checkout.Text(Server + "Shared/MemberCore.cs").Replace("BootResult boot)", "", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -110,7 +110,7 @@ internal sealed class DaemonMember : IAsyncDisposable
             DaemonLog.NowServing(
                 logger, member.Id.ToString(), options.AdvertisePeerUrls, options.ListenPeerUrls,
                 options.AdvertiseClientUrls, options.ListenClientUrls, options.ListenMetricsUrls);
-            await (member.Damage.LacksDatabase ? Task.CompletedTask : member.Ready.WaitAsync(cancellation));
+            await (member.State.LacksDatabase ? Task.CompletedTask : member.Ready.WaitAsync(cancellation));
             await host.ServeClientsAsync(clientTls);
             return host;
         }
@@ -124,7 +124,7 @@ internal sealed class DaemonMember : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // It has handed over already, and no open call may finish.
-        if (_member?.Damage.IsLeaving == true)
+        if (_member?.State.IsClosingDatabase == true)
         {
             await CloseAsync(new CancellationToken(canceled: true));
             return;
@@ -274,7 +274,7 @@ internal sealed class DaemonMember : IAsyncDisposable
         var webAddresses = ListenAddress.Of(_options.ListenClientHttpUrls);
         ListenAddress[] all = [.. addresses, .. webAddresses];
 
-        var serves = !_member!.Damage.LacksDatabase; // Not null, like the API.
+        var serves = !_member!.State.LacksDatabase; // Not null, like the API.
         var host = await StartAsync(all, new GrpcHostOptions
         {
             Listeners =
@@ -368,7 +368,7 @@ internal sealed class DaemonMember : IAsyncDisposable
             AllowsPlaintext = address.HasPlaintext,
             Kind = kind,
             UnsentBytesMax = kind == "peer" ? PeerOptions.UnsentBytesMax : null,
-            AdmitsHttp2 = kind == "client" && _member?.Damage.LacksDatabase == true ? Task.FromResult(false) : null,
+            AdmitsHttp2 = kind == "client" && _member?.State.LacksDatabase == true ? Task.FromResult(false) : null,
             ServesGrpc = servesGrpc,
             ServesWeb = servesWeb,
         };

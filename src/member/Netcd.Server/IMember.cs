@@ -7,6 +7,7 @@ using Netcd.Server.Defragmenting;
 using Netcd.Server.Erasing;
 using Netcd.Server.Peers;
 using Netcd.Server.Requests;
+using Netcd.Server.States;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
@@ -87,6 +88,9 @@ public interface IMember
 
     /// <summary>Removes compacted values from this member's files.</summary>
     MemberEraser Eraser { get; }
+
+    /// <summary>What the member is doing.</summary>
+    MemberStateKeeper State { get; }
 
     /// <summary>What is damaged. Report every <see cref="CorruptionException"/> of a read to it.</summary>
     DamageKeeper Damage { get; }

@@ -20,6 +20,7 @@ using Netcd.Server.Proposals;
 using Netcd.Server.Requests;
 using Netcd.Server.Shared;
 using Netcd.Server.Snapshots;
+using Netcd.Server.States;
 using Netcd.Server.Upkeep;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
@@ -57,11 +58,11 @@ public sealed class Member : IMember, IDisposable
     private ITimer? _ticks;
     private bool _isDisposed;
 
-    private Member(MemberOptions options, BootResult boot, MemberLifetime lifetime)
+    private Member(MemberOptions options, BootResult boot)
     {
-        var store = boot.Parts.Store;
+        var (store, lifetime) = (boot.Parts.Store, boot.Lifetime);
         (_boot, Parts) = (boot, boot.Parts);
-        _core = new MemberCore(options, boot, lifetime);
+        _core = new MemberCore(options, boot);
         _intake = new RequestIntake(_core, () => Auth, Parts.Alarms.Has);
         _leaving = new Leaving(_core);
         _roster = options.Transport is { } transport ? new PeerRoster(transport, Id) : null;
@@ -104,10 +105,13 @@ public sealed class Member : IMember, IDisposable
     public IPeerService PeerService { get; }
 
     /// <summary>Completes when this member has published itself through the log and can serve.</summary>
-    public Task Ready => _upkeep.Ready;
+    public Task Ready => State.Ready;
 
     /// <summary>The failure that stopped the member, if there was one.</summary>
-    public Exception? Failure => _core.Lifetime.Failure;
+    public Exception? Failure => State.Failure;
+
+    /// <inheritdoc/>
+    public MemberStateKeeper State => Parts.State;
 
     /// <inheritdoc/>
     public MemberChanges Changes { get; }
@@ -221,16 +225,14 @@ public sealed class Member : IMember, IDisposable
     public static Member Open(MemberOptions options)
     {
         options = options.WithMetrics();
-        var lifetime = new MemberLifetime();
-        var member = new Member(options, new MemberBoot(options, lifetime.Fail).Run(), lifetime);
-        if (lifetime.Failure is { } early)
+        var member = new Member(options, new MemberBoot(options).Run());
+        if (member.Failure is { } early)
         {
             member.Dispose();
             throw new IOException("the backend failed while it was being opened", early);
         }
 
-        lifetime.Failed = member.OnFailed;
-        member.WatchForDamage();
+        member.BeginReacting();
         StartMarks.Of(options)?.Write(member.Id);
         return member;
     }
@@ -243,7 +245,7 @@ public sealed class Member : IMember, IDisposable
     /// The hash of a store without keys waits for the end of a compaction, which continues only after the start.
     /// </remarks>
     public Task<bool> IsSoundAtStartAsync() =>
-        _core.Options.Corruption.ChecksAtStart && !Damage.IsQuarantined
+        _core.Options.Corruption.ChecksAtStart && !State.IsQuarantined
         && Store.Backend.ConsistentIndex != LogIndex.Zero && !Store.HashAwaitsCompaction
             ? _upkeep.IsSoundAtStartAsync()
             : Task.FromResult(true);
@@ -392,7 +394,7 @@ public sealed class Member : IMember, IDisposable
         }
 
         _isDisposed = true;
-        _core.Lifetime.BeginStop();
+        State.Stop();
         _ticks?.Dispose();
         _leaving.Dispose();
         _upkeep.Dispose();
@@ -406,13 +408,13 @@ public sealed class Member : IMember, IDisposable
         _logReader.Join();
         _core.Options.Transport?.Stop();
         _expiry.RefuseAll();
-        var isOrderly = Failure is null && _ticks is not null && !Damage.IsLeaving;
+        var isOrderly = _ticks is not null && State.MayWriteAtStop;
         _storeWorker.Stop(writesCheckpoint: isOrderly);
         Watchers.Dispose();
         using (_boot.Log)
         using (Parts.Backend)
         {
-            if (isOrderly && Failure is null)
+            if (isOrderly && State.MayWriteAtStop)
             {
                 _raft.Writes.FlushHere();
                 _housekeeper.Snapshots.SaveAtStop(_state);
@@ -468,7 +470,11 @@ public sealed class Member : IMember, IDisposable
             _core.Raft, _core.Status, _core.Pending, _peerIntake, outbox, _applier, observer, _upkeep.Learners,
             _core.FlushAnswers)
         {
-            LogCompleted = () => LossMark.Delete(options.Disk, _core.Layout),
+            LogCompleted = () =>
+            {
+                LossMark.Delete(options.Disk, _core.Layout);
+                State.NoteLogComplete();
+            },
             LogLost = (lost, last) =>
             {
                 // After a restart, its vote must not elect a leader that lacks those entries either.
@@ -481,35 +487,33 @@ public sealed class Member : IMember, IDisposable
         return new RaftLoop(node, _boot.Storage, retention, loopOptions, reads, writes, links);
     }
 
-    private void WatchForDamage()
+    private void BeginReacting()
     {
-        var (lifetime, cluster) = (_core.Lifetime, Parts.Cluster);
-        Damage.IsOnlyVoter = () => cluster.Configuration.Voters is [var only] && only == Id;
-        Damage.Failed = lifetime.Fail;
+        // Only a scrub can tell when the damage is gone. After one that has found it, each compaction causes another.
+        State.Open(new StateReactions(
+            IsOnlyVoter: () => Parts.Cluster.Configuration.Voters is [var only] && only == Id,
+            HasLeader: () => !Leader.IsNone,
+            DamageNoted: _storeWorker.RequestScrub,
+            QuarantineBegun: OnQuarantineBegun,
+            Failed: OnFailed));
         var lastAtStart = _boot.Storage.LastIndex;
         Damage.DateBy(() => CommittedIndex > lastAtStart ? CommittedIndex : lastAtStart);
-
-        // Only a scrub can tell when the damage is gone. After one that has found it, each compaction causes another.
-        Damage.Noted = _storeWorker.RequestScrub;
         if (Damage.Mark is { Database: not null, IsQuarantined: false })
         {
             _storeWorker.RequestScrub();
         }
+    }
 
-        lifetime.IsContained = failure =>
-            DamageKeeper.CauseOf(failure) is { } damage && !Damage.Report(damage) && Damage.IsLeaving;
-
-        // Raft goes on until the lead is handed over. The loops that write to the database end.
-        Damage.Quarantined = damage =>
+    // Raft goes on until the lead is handed over. The loops that write to the database end.
+    private void OnQuarantineBegun(CorruptionException damage)
+    {
+        Parts.Backend.Poison(damage);
+        _core.Lifetime.Run(async () =>
         {
-            Parts.Backend.Poison(damage);
-            lifetime.Run(async () =>
-            {
-                await Task.Yield();
-                await _upkeep.HandOver.RunAsync();
-                _core.Options.OnReopen?.Invoke();
-            });
-        };
+            await Task.Yield();
+            await _upkeep.HandOver.RunAsync();
+            _core.Options.OnReopen?.Invoke();
+        });
     }
 
     // The loops end, and the requests that they hold are not answered as done. The process is told to end.
@@ -519,7 +523,6 @@ public sealed class Member : IMember, IDisposable
         PrepareExitAfter(failure);
         _core.Log(RaftLogLevel.Error, "fatal error; stopping the member", ("error", failure));
         CloseInboxes();
-        _upkeep.Failed(failure);
         _core.Options.OnFatal?.Invoke(failure);
     }
 

@@ -23,7 +23,7 @@ internal sealed class AccessMark(EndpointPages pages, RecorderOptions options)
     /// <param name="state">Its state just before.</param>
     /// <param name="cancellation">Stops the wait.</param>
     /// <exception cref="EtcdException">The member did not answer.</exception>
-    public async Task<AccessState> ReadAsync(EtcdClient member, MemberState state, CancellationToken cancellation)
+    public async Task<AccessState> ReadAsync(EtcdClient member, SourceState state, CancellationToken cancellation)
     {
         var (isEnabled, details) = (false, "");
         var text = new StringBuilder().AppendJoin(' ', options.Recipients.Select(static one => $"{one}").Order());

@@ -108,7 +108,7 @@ internal sealed class ClusterFollower(
     {
         // This call also renews the login, which a stream cannot do.
         var member = client.ForEndpoint(endpoint).WithRequireLeader().WithFailFast();
-        var state = await MemberState.ReadAsync(member, parts.Clock, cancellation);
+        var state = await SourceState.ReadAsync(member, parts.Clock, cancellation);
         var timeline = Timeline ??= new TimelineWriter(
             ++_lastTimeline, null, state.ToPosition(), parts.Options, uploader);
         var continuation = timeline.IsNew ? new Continuation.Unchecked()
@@ -147,7 +147,7 @@ internal sealed class ClusterFollower(
             var continuation = await parts.Hashes.CheckAsync(member, position, cancellation);
 
             // The login may have expired during the hash.
-            await MemberState.ReadRevisionAsync(member, parts.Clock, cancellation);
+            await SourceState.ReadRevisionAsync(member, parts.Clock, cancellation);
             return continuation;
         }
         finally

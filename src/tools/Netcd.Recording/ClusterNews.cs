@@ -19,7 +19,7 @@ internal abstract record ClusterNews
         : ClusterNews;
 
     /// <summary>The member's status, and the checksum of users and roles.</summary>
-    internal sealed record Checked(MemberState Member, AccessState Access) : ClusterNews;
+    internal sealed record Checked(SourceState Member, AccessState Access) : ClusterNews;
 
     internal sealed record LeaseAnswered(GrantedLease Lease) : ClusterNews;
 

@@ -87,7 +87,7 @@ internal sealed class LeasePoller(
             doubted.Add(one);
         }
 
-        var (cluster, latest) = await MemberState.ReadRevisionAsync(member, clock, cancellation);
+        var (cluster, latest) = await SourceState.ReadRevisionAsync(member, clock, cancellation);
         var list = await member.Leases.LeasesAsync(cancellation);
         var until = new ClusterMoment(Math.Max(latest.Revision, list.Header.Revision), clock.Now());
         var ids = list.Leases.Select(static lease => lease.ID).ToHashSet();

@@ -51,7 +51,7 @@ internal sealed class MemberFeeds : IAsyncDisposable
     /// </param>
     /// <param name="cancellation">Stops the wait.</param>
     /// <exception cref="EtcdException">The member failed or refused.</exception>
-    public async Task<MemberState> OpenAsync(long revision, bool inFragments, CancellationToken cancellation)
+    public async Task<SourceState> OpenAsync(long revision, bool inFragments, CancellationToken cancellation)
     {
         var created = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var all = ByteString.CopyFrom(0);
@@ -74,7 +74,7 @@ internal sealed class MemberFeeds : IAsyncDisposable
             throw new EtcdException(StatusCode.DeadlineExceeded, "the member does not open a watch", problem);
         }
 
-        return await MemberState.ReadAsync(_member, _clock, cancellation);
+        return await SourceState.ReadAsync(_member, _clock, cancellation);
     }
 
     /// <summary>Starts the polls and the checks.</summary>
@@ -89,7 +89,7 @@ internal sealed class MemberFeeds : IAsyncDisposable
 
         async Task<ClusterNews> CheckAsync(CancellationToken stop)
         {
-            var state = await MemberState.ReadAsync(_member, _clock, stop);
+            var state = await SourceState.ReadAsync(_member, _clock, stop);
             quota ??= state.QuotaBytes > 0 ? state.QuotaBytes : await MemberQuota.ReadAsync(pages, stop);
             return new ClusterNews.Checked(
                 state with { QuotaBytes = quota.Value }, await access.ReadAsync(_member, state, stop));

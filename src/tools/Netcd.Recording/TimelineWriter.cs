@@ -158,7 +158,7 @@ internal sealed class TimelineWriter(
     public void Confirm(DateTimeOffset current) =>
         _position = current > _position.Current ? _position with { Current = current } : _position;
 
-    public void Note(MemberState member) => _position = _position with
+    public void Note(SourceState member) => _position = _position with
     {
         IndexLead = Math.Max(_position.IndexLead, member.IndexLeadMin),
         DatabaseBytes = member.DatabaseBytes,

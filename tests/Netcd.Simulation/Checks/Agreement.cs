@@ -61,7 +61,7 @@ internal sealed class Agreement(World world)
 
     private void Compare(MemberRun run, LogIndex index, string when)
     {
-        if (run.Member.Damage.LacksDatabase)
+        if (run.Member.State.LacksDatabase)
         {
             return;
         }

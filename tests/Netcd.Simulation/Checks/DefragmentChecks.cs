@@ -51,7 +51,7 @@ internal sealed class DefragmentChecks(World world, Prng prng)
     private void Note(MemberRun run)
     {
         var seen = _seen[run];
-        var isDue = _rule is { } rule && run.IsServing && !run.Member.Damage.IsQuarantined && !seen.IsRunning && WhyNot(run, rule) is null && !seen.IsShortOfRoom;
+        var isDue = _rule is { } rule && run.IsServing && !run.Member.State.IsQuarantined && !seen.IsRunning && WhyNot(run, rule) is null && !seen.IsShortOfRoom;
         seen.DueSince = isDue ? seen.DueSince ?? world.Now : null;
 
         // A member that has found its disk full lets the leader go first, until it looks again.

@@ -36,7 +36,7 @@ internal sealed class ClientSide
         Root = Plan.HasUsers ? new SimCaller(ModelAuth.Root) : SimCaller.Nobody;
         world.Cluster.Applying += (run, entry) =>
         {
-            if (!run.Member.Damage.LacksDatabase)
+            if (!run.Member.State.LacksDatabase)
             {
                 Log.OnApplying(Network.LinkOf(run), entry);
             }

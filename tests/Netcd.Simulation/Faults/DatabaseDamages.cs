@@ -75,7 +75,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
     /// <summary>Called when a member asks to be opened again.</summary>
     public void OnReopen(MemberRun run)
     {
-        world.Tally.Add(run.Member.Damage.LacksDatabase ? "databases fetched" : "quarantines of running members");
+        world.Tally.Add(run.Member.State.LacksDatabase ? "databases fetched" : "quarantines of running members");
         if (run.Machine != _victim)
         {
             world.Fail("quarantine", $"{run.Machine.Name} is sound, but finds: {run.Member.Damage.Mark.Database}");
@@ -281,11 +281,11 @@ internal sealed class DatabaseDamages(World world, Prng prng)
     private void OnOpened(MemberRun run)
     {
         var (machine, damage) = (run.Machine, run.Member.Damage);
-        if (damage.LacksDatabase && machine != _victim)
+        if (run.Member.State.LacksDatabase && machine != _victim)
         {
             world.Fail("quarantine", $"{machine.Name} is sound, but finds at its start: {damage.Mark.Database}");
         }
-        else if (damage.LacksDatabase)
+        else if (run.Member.State.LacksDatabase)
         {
             world.Tally.Add("starts in quarantine");
             CrashSoon(machine, changesMax: 80);

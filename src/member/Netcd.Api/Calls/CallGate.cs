@@ -30,7 +30,7 @@ internal sealed class CallGate(IMember member, ApiMetrics metrics)
     public Status? Check(in CallHead head, bool servesLearner, bool isStream)
     {
         head.Peer.Usage.Agent ??= AgentOf(head);
-        if (member.Damage.IsQuarantined)
+        if (member.State.IsQuarantined)
         {
             return ErrorTable.For(Refusal.Quarantined);
         }

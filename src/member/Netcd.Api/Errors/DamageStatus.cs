@@ -21,7 +21,7 @@ internal static class DamageStatus
         member.Damage.Report(damage);
 
         // The caller was allowed to read the key.
-        return member.Damage.IsQuarantined ? ErrorTable.For(Refusal.Quarantined)
+        return member.State.IsQuarantined ? ErrorTable.For(Refusal.Quarantined)
             : damage is DamagedRecordException record
                 ? new Status(
                     StatusCode.DataLoss,

@@ -9,7 +9,7 @@ internal static class DamageMetrics
 {
     public static void Add(MetricsPage page, IMember member)
     {
-        var damage = member.Damage;
+        var (damage, state) = (member.Damage, member.State);
         page.AddGauges(
             "netcd_damaged",
             "Whether this member knows of damage in its files.",
@@ -19,7 +19,7 @@ internal static class DamageMetrics
                 (MetricsPage.Labels(("file", "log")), damage.Mark.Log is null ? 0 : 1),
             ]);
         page.AddGauge(
-            "netcd_quarantined", "Whether it serves no clients because of that.", () => damage.IsQuarantined ? 1 : 0);
+            "netcd_quarantined", "Whether it serves no clients because of that.", () => state.IsQuarantined ? 1 : 0);
         page.AddGauges(
             "netcd_repair_delayed",
             "Why a member in quarantine does not repair its database.",

@@ -12,8 +12,8 @@ namespace Netcd.Api.Web;
 internal static class HealthReads
 {
     /// <summary>Returns null unless the member is in quarantine. The text has nothing of its data.</summary>
-    public static string? Quarantine(ApiContext api) => api.Member.Damage is { IsQuarantined: true } damage
-        ? $"QUARANTINE: the database is damaged, and {RepairText.Reason(damage.Obstacle)}"
+    public static string? Quarantine(ApiContext api) => api.Member.State.IsQuarantined
+        ? $"QUARANTINE: the database is damaged, and {RepairText.Reason(api.Member.Damage.Obstacle)}"
         : null;
 
     /// <summary>Returns null if the store answers, otherwise the error's text.</summary>

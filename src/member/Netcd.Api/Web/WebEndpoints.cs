@@ -69,7 +69,7 @@ internal sealed class WebEndpoints
         }
 
         // Clients of the gateway go to another member after a lost connection, but not after an answer.
-        if (_api.Member.Damage.IsQuarantined && path.StartsWith(GatewayPrefix, StringComparison.Ordinal))
+        if (_api.Member.State.IsQuarantined && path.StartsWith(GatewayPrefix, StringComparison.Ordinal))
         {
             context.Abort();
             return Task.CompletedTask;

@@ -42,7 +42,7 @@ internal sealed class EntryApplier
     internal EntryApplier(MemberParts parts, SlowApplyMonitor? watch, LogIndex lastAtStart)
     {
         _refused = new RefusedEntries(parts, lastAtStart);
-        _lacksDatabase = parts.Damage.LacksDatabase;
+        _lacksDatabase = parts.State.LacksDatabase;
         _answer = _effects.Body;
         _store = parts.Store;
         _lessor = parts.Lessor;

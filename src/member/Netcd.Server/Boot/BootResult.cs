@@ -16,6 +16,7 @@ namespace Netcd.Server.Boot;
 /// <param name="Storage">The log's entries after the snapshot, for raft.</param>
 /// <param name="Snapshot">The snapshot where the log begins; empty if the log begins at its first entry.</param>
 /// <param name="Parts">The state machine; owned by the member.</param>
+/// <param name="Lifetime">Receives the failures of the backend.</param>
 internal sealed record BootResult(
     DataLayout Layout,
     MemberId MemberId,
@@ -23,7 +24,8 @@ internal sealed record BootResult(
     WriteAheadLog Log,
     MemoryLogStorage Storage,
     Snapshot Snapshot,
-    MemberParts Parts)
+    MemberParts Parts,
+    MemberLifetime Lifetime)
 {
     /// <summary>Whether etcd needs a new snapshot: the present one has no file, or the wrong voters.</summary>
     public bool NeedsSnapshot { get; init; }
@@ -57,7 +59,7 @@ internal sealed record BootResult(
                 ElectionTicks = options.ElectionTicks,
                 PreVote = options.PreVote,
                 CountsReadingFollower = true,
-                CampaignsLast = options.LeaderPriority < 0 || Parts.Damage.LacksDatabase,
+                CampaignsLast = options.LeaderPriority < 0 || Parts.State.LacksDatabase,
                 Applied = Snapshot.Metadata.Index,
                 LostEntries = LostEntries,
                 MessageSizeBytesMax = MemberLimits.AppendBytesMax,

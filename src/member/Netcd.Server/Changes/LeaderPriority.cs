@@ -29,7 +29,7 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
     /// <summary>The time between two looks; zero if there is nothing to do.</summary>
     internal TimeSpan Interval => core.Options.LeaderPriority == 0 ? TimeSpan.Zero : core.Options.ElectionTimeout;
 
-    internal LeaderStanding Standing => core.Damage.IsQuarantined
+    internal LeaderStanding Standing => core.State.IsQuarantined
         ? new(int.MinValue, Declines: true, IsQuarantined: true)
         : new(core.Options.LeaderPriority, Declines: _isRetired || RestsForDisk || !ReachesAllVoters);
 

@@ -31,7 +31,7 @@ internal sealed class LeaderTransfer(MemberCore core)
     /// </summary>
     internal async Task HandOverAsync(CancellationToken cancellation)
     {
-        if (core.Status.Leader != core.Id || core.Lifetime.IsStopping)
+        if (core.Status.Leader != core.Id || core.State.IsStopping)
         {
             core.Log(
                 RaftLogLevel.Information,
@@ -93,7 +93,7 @@ internal sealed class LeaderTransfer(MemberCore core)
             var isLate = cancellation.CanBeCanceled
                 ? cancellation.IsCancellationRequested
                 : core.Options.Time.GetElapsedTime(started) > core.Options.RequestTimeout;
-            if (isLate || core.Lifetime.IsStopping)
+            if (isLate || core.State.IsStopping)
             {
                 core.Log(
                     RaftLogLevel.Warning,

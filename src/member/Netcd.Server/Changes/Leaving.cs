@@ -6,15 +6,9 @@ namespace Netcd.Server.Changes;
 /// <summary>Ends a member that was removed from its cluster. Thread safe.</summary>
 internal sealed class Leaving(MemberCore core) : IDisposable
 {
-    // 1 once this member knows that it was removed, or is closed.
-    private int _isLeaving;
     private ITimer? _leaving;
 
-    public void Dispose()
-    {
-        Volatile.Write(ref _isLeaving, 1);
-        _leaving?.Dispose();
-    }
+    public void Dispose() => _leaving?.Dispose();
 
     /// <summary>
     /// Called when this member was removed from the cluster. It continues for a second, so that the others learn of the
@@ -22,7 +16,7 @@ internal sealed class Leaving(MemberCore core) : IDisposable
     /// </summary>
     internal void Begin()
     {
-        if (Interlocked.Exchange(ref _isLeaving, 1) != 0)
+        if (!core.State.TryRemove())
         {
             return;
         }

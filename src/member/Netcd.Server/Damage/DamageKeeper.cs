@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Server.Boot;
+using Netcd.Server.States;
 using Netcd.Store.Checksums;
 
 namespace Netcd.Server.Damage;
@@ -20,22 +21,17 @@ public sealed class DamageKeeper : IDamageSink
     private readonly MemberOptions _options;
     private readonly DataLayout _layout;
 
-    // Held while the mark changes. Nothing else is acquired inside it.
+    // Held while the mark changes. Only the lock of the state is acquired inside it.
     private readonly Lock _lock = new();
     private volatile DamageMark _mark = DamageMark.None;
     private volatile RepairObstacle _obstacle;
     private bool _isOverruled;
     private Func<LogIndex>? _reached;
 
-    internal DamageKeeper(MemberOptions options, DataLayout layout) => (_options, _layout) = (options, layout);
+    internal DamageKeeper(MemberOptions options, DataLayout layout, MemberStateKeeper state) =>
+        (_options, _layout, State) = (options, layout, state);
 
     public DamageMark Mark => _mark;
-
-    /// <summary>Whether the member must serve neither clients nor images.</summary>
-    public bool IsQuarantined => _mark.IsQuarantined;
-
-    /// <summary>Whether it was opened in quarantine: it votes and stores the log, but has no data.</summary>
-    public bool LacksDatabase { get; internal set; }
 
     /// <summary>Why the database is not being repaired, as of the last attempt.</summary>
     public RepairObstacle Obstacle
@@ -45,25 +41,12 @@ public sealed class DamageKeeper : IDamageSink
     }
 
     /// <inheritdoc/>
-    public bool GoesOn => !IsQuarantined && IsOnlyVoter();
+    public bool GoesOn => State.ToleratesDamage;
 
     /// <inheritdoc/>
     public IReadOnlyList<DamagedRecord> Known => _mark.Records;
 
-    /// <summary>Whether the quarantine has begun while the member ran on its database, so that it must close.</summary>
-    public bool IsLeaving => IsQuarantined && !LacksDatabase;
-
-    /// <summary>Set by the start, and then by the member.</summary>
-    internal Func<bool> IsOnlyVoter { get; set; } = static () => false;
-
-    /// <summary>Called once, when a running member has to close its database.</summary>
-    internal Action<CorruptionException>? Quarantined { get; set; }
-
-    /// <summary>Called when the only voter has noted new damage.</summary>
-    internal Action? Noted { get; set; }
-
-    /// <summary>Called if the mark cannot be written.</summary>
-    internal Action<Exception>? Failed { get; set; }
+    internal MemberStateKeeper State { get; }
 
     /// <summary>Returns the damage to this member's files that has caused a failure; null if there is none.</summary>
     public static CorruptionException? CauseOf(Exception? failure) => failure switch
@@ -82,16 +65,17 @@ public sealed class DamageKeeper : IDamageSink
             return true;
         }
 
-        if (_options.OnReopen is not null && !LacksDatabase && TryQuarantine(damage.Message))
+        if (_options.OnReopen is not null)
         {
-            Quarantined?.Invoke(damage);
+            State.EnterQuarantine(damage, () => TryMarkQuarantine(damage.Message));
         }
 
         return false;
     }
 
     /// <summary>Reports the failure of a read if damage has caused it. Returns whether the process can go on.</summary>
-    public bool Survives(Exception failure) => CauseOf(failure) is { } damage && (Report(damage) || IsLeaving);
+    public bool Survives(Exception failure) =>
+        CauseOf(failure) is { } damage && (Report(damage) || State.IsClosingDatabase);
 
     /// <inheritdoc/>
     public void FoundSound(LogIndex settled)
@@ -106,13 +90,17 @@ public sealed class DamageKeeper : IDamageSink
     }
 
     /// <summary>Reads the mark. Call it once the data directory is locked.</summary>
-    internal void Load() => _mark = DamageMark.Read(_options.Disk, _layout);
+    internal void Load() => Load(DamageMark.Read(_options.Disk, _layout));
 
     /// <summary>Takes a mark that was read already.</summary>
-    internal void Load(DamageMark mark) => _mark = mark;
+    internal void Load(DamageMark mark)
+    {
+        _mark = mark;
+        State.NoteDamage(mark.Database is not null);
+    }
 
     /// <summary>Lets a start try the database in spite of a quarantine.</summary>
-    internal void Overrule() => (_isOverruled, _mark) = (IsQuarantined, _mark with { IsQuarantined = false });
+    internal void Overrule() => (_isOverruled, _mark) = (_mark.IsQuarantined, _mark with { IsQuarantined = false });
 
     /// <summary>Ends the quarantine for good, if such a start has succeeded.</summary>
     internal void StoreOverruling() => Change(mark => _isOverruled ? mark with { } : mark);
@@ -125,8 +113,8 @@ public sealed class DamageKeeper : IDamageSink
         Change(mark => mark is { Records.Count: > 0, KnownSince: null } ? mark with { KnownSince = reached() } : mark);
     }
 
-    /// <summary>Returns false if the member is in quarantine already.</summary>
-    internal bool TryQuarantine(string reason)
+    /// <summary>Returns false if the mark has a quarantine already, or cannot be stored.</summary>
+    internal bool TryMarkQuarantine(string reason)
     {
         var now = _options.Time.GetUtcNow();
         var isNew = Change(mark =>
@@ -178,17 +166,16 @@ public sealed class DamageKeeper : IDamageSink
 
                 var forgotten = _mark.Refused.Except(changed.Refused).ToList();
 
-                // First, so that nothing is served while the disk syncs.
-                _mark = changed;
+                Load(changed);
                 ForgottenRefusals.Add(_options.Disk, _layout, forgotten);
                 changed.Write(_options.Disk, _layout);
                 return true;
             }
         }
-        catch (Exception problem) when (mayFail && Failed is not null
+        catch (Exception problem) when (mayFail && State.IsOpen
             && problem is IOException or UnauthorizedAccessException)
         {
-            Failed(problem);
+            State.Fail(problem);
             return false;
         }
     }
@@ -212,7 +199,7 @@ public sealed class DamageKeeper : IDamageSink
             Log(
                 "the database is damaged, and no other voter has a copy; reads of the damaged part fail",
                 record is null ? damage.Message : $"{damage.Message}; its key is {record.Key}");
-            Noted?.Invoke();
+            State.NoteNewDamage();
         }
     }
 

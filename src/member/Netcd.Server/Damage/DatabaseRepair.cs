@@ -52,7 +52,7 @@ internal sealed class DatabaseRepair(
             await new QuarantineHandOver(core, programs).RunAsync();
             core.Options.OnReopen?.Invoke();
         }
-        else if (obstacle != core.Damage.Obstacle && !core.Lifetime.IsStopping)
+        else if (obstacle != core.Damage.Obstacle && !core.State.IsStopping)
         {
             core.Damage.Obstacle = obstacle;
             core.Log(

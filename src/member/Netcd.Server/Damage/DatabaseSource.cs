@@ -20,7 +20,7 @@ internal sealed class DatabaseSource(MemberCore core, MvccStore store)
 
     private (DatabaseImage Image, DatabaseOffer Offer)? Open(MemberId receiver)
     {
-        if (core.Damage.Mark.Database is not null || core.Lifetime.IsStopping || !core.Cluster.TryFind(receiver, out _))
+        if (core.Damage.Mark.Database is not null || core.State.IsStopping || !core.Cluster.TryFind(receiver, out _))
         {
             return null;
         }

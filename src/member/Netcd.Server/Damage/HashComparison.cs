@@ -48,7 +48,7 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
     internal TimeSpan Interval => Knob.Of(5, least: 1, "HashLookTimeouts") * core.Options.ElectionTimeout;
 
     /// <summary>Whether the member has yet to compare its data.</summary>
-    internal bool IsNeeded => !store.Backend.IsConfirmed && !core.Damage.IsOnlyVoter();
+    internal bool IsNeeded => !store.Backend.IsConfirmed && !core.State.IsOnlyVoter;
 
     /// <summary>
     /// Compares before the member serves. It ends early if the peers take much longer than this member: one that has a
@@ -132,7 +132,7 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
     private async Task<Verdict> CompareNewestAsync(Action? hashed)
     {
         var backend = store.Backend;
-        if (core.Damage.GoesOn)
+        if (core.State.ToleratesDamage)
         {
             backend.Confirm();
             return Verdict.Confirmed;
@@ -172,7 +172,7 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
             }
         }
 
-        if (backend != store.Backend || core.Lifetime.IsStopping)
+        if (backend != store.Backend || core.State.IsStopping)
         {
             return Verdict.Unknown;
         }

@@ -73,12 +73,12 @@ internal sealed class LogScrub(MemberCore core, SnapshotKeeper snapshots) : ILoo
         try
         {
             _check ??= new SegmentCheck(core.Options.Disk, core.Layout.Wal);
-            if (!core.Lifetime.IsStopping && _check.Continue(DiskPolicy.DeferredScanStepBytes))
+            if (!core.State.IsStopping && _check.Continue(DiskPolicy.DeferredScanStepBytes))
             {
                 return NextStep.Pause(DiskPolicy.ScanPause(time.GetElapsedTime(began)));
             }
 
-            if (!core.Lifetime.IsStopping)
+            if (!core.State.IsStopping)
             {
                 _damaged = _check.Damage is null ? null : _check.Damaged;
                 core.Damage.NoteLog(_check.Damage?.Message);

@@ -42,7 +42,7 @@ internal sealed class PeerHashes(MemberCore core)
     private async Task<PeerHash> AskAsync(ClusterMember peer, long revision, bool isStored)
     {
         var (options, found) = (core.Options, new PeerHash(Refusal.Timeout, MemberId.None, default, 0));
-        foreach (var url in options.PeerClient is null || core.Lifetime.IsStopping ? [] : peer.PeerUrls)
+        foreach (var url in options.PeerClient is null || core.State.IsStopping ? [] : peer.PeerUrls)
         {
             using var limit = new CancellationTokenSource(RequestTimeoutsMax * options.RequestTimeout, options.Time);
             try

@@ -3,6 +3,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
+using Netcd.Server.States;
 using Netcd.Wal.Snapshots;
 
 namespace Netcd.Server.Damage;
@@ -31,14 +32,14 @@ internal sealed class QuarantineStart(
             ExceptionDispatchInfo.Throw(finding);
         }
 
-        damage.TryQuarantine((DamageKeeper.CauseOf(finding) ?? finding).Message);
+        damage.TryMarkQuarantine((DamageKeeper.CauseOf(finding) ?? finding).Message);
     }
 
     /// <summary>Reads the mark for a tool that works on the files of a stopped member.</summary>
     /// <exception cref="MemberStartException">The member is in quarantine.</exception>
     internal static DamageKeeper LoadOutside(MemberOptions options, DataLayout layout)
     {
-        var damage = new DamageKeeper(options, layout);
+        var damage = new DamageKeeper(options, layout, new MemberStateKeeper());
         damage.Load();
         Refuse(damage.Mark, layout);
         return damage;
@@ -68,19 +69,19 @@ internal sealed class QuarantineStart(
         Exception? finding = null;
         try
         {
-            if (!damage.IsQuarantined)
+            if (!damage.Mark.IsQuarantined)
             {
                 return restart(null);
             }
         }
-        catch (Exception problem) when (!damage.GoesOn
+        catch (Exception problem) when (!damage.State.ToleratesDamage
             && (problem is MemberStartException { NeedsDatabase: true } || DamageKeeper.CauseOf(problem) is not null))
         {
             finding = problem;
         }
 
         // If this fails too, the damage is in the log.
-        damage.LacksDatabase = true;
+        damage.State.OpenInQuarantine();
         try
         {
             return restart(finding);

@@ -34,10 +34,10 @@ internal static class Defragmentation
                 await new StoreLog(core.Options.Log, store).DefragmentAsync(core.Layout.Database, core.Options.Time);
                 return;
             }
-            catch (ObjectDisposedException) when (backend.IsRetired && !core.Lifetime.IsStopping)
+            catch (ObjectDisposedException) when (backend.IsRetired && !core.State.IsStopping)
             {
                 // A leader's snapshot is replacing the database, and brings its own free pages.
-                while (store.Backend == backend && !core.Lifetime.IsStopping)
+                while (store.Backend == backend && !core.State.IsStopping)
                 {
                     await Task.Delay(core.Options.TickInterval, core.Options.Time, cancellation);
                 }

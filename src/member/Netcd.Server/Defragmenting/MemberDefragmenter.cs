@@ -137,7 +137,7 @@ public sealed class MemberDefragmenter
                 WaitFor(obstacle, other.IsNone ? [] : [("member-id", other)]);
             }
             // The peers and the disk may take seconds, in which the window can close, or a snapshot replace the file.
-            else if (await IsFreeToGoAsync(rule) && IsAllowed(rule) && IsMet(rule) && !_core.Lifetime.IsStopping)
+            else if (await IsFreeToGoAsync(rule) && IsAllowed(rule) && IsMet(rule) && !_core.State.IsStopping)
             {
                 await DefragmentAsync();
             }

@@ -109,7 +109,7 @@ public sealed class MemberEraser
         {
             var isGone = await InHousekeeperAsync(() => _housekeeper.Snapshots.TryEraseLog(sequence, index));
             var obstacle = hasNewDatabase() ? "the member has received the leader's database meanwhile"
-                : _core.Damage.IsQuarantined ? "the database is damaged"
+                : _core.State.IsQuarantined ? "the database is damaged"
                 : time.GetElapsedTime(began) > PurgeTimeMax ? "the old segments of the log cannot be deleted"
                 : null;
             if (obstacle is not null)
@@ -133,7 +133,7 @@ public sealed class MemberEraser
         _housekeeper.Loop.Post(() => done.TrySetResult(chore()));
         while (!done.Task.IsCompleted)
         {
-            await (_core.Lifetime.IsStopping
+            await (_core.State.IsStopping
                 ? throw new EraseException("the member is stopping")
                 : Task.Delay(_core.Options.TickInterval, _core.Options.Time));
         }

@@ -31,7 +31,7 @@ internal sealed class LeasePrimacy(MemberCore core, Lessor lessor)
         var (status, timeout) = (core.Status, core.Options.ElectionTimeout);
         lock (_gate)
         {
-            if (status.Leader != core.Id || status.Term != term || _promoted == term || core.Damage.IsQuarantined)
+            if (status.Leader != core.Id || status.Term != term || _promoted == term || core.State.IsQuarantined)
             {
                 return false;
             }

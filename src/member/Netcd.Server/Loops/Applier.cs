@@ -88,7 +88,7 @@ internal sealed class Applier : ILoop, IApplier
     public NextStep Step()
     {
         // The database is closed next. An installation must not be left halfway.
-        if (_core.Damage.IsLeaving && !_parts.Backend.IsRetired)
+        if (_core.State.IsClosingDatabase && !_parts.Backend.IsRetired)
         {
             return NextStep.Ended;
         }

@@ -5,7 +5,6 @@ using Netcd.Raft;
 using Netcd.Raft.Elections;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
-using Netcd.Store.Schema;
 using Netcd.Wal;
 
 namespace Netcd.Server.Opening;
@@ -14,7 +13,7 @@ namespace Netcd.Server.Opening;
 /// Decides at a start whether the log may have lost entries that the member has acknowledged, and what follows from
 /// that. The signs are valid records behind damage, a database that is ahead of the log, and an earlier start's mark.
 /// </summary>
-internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalContent content)
+internal sealed class LogLoss(MemberOptions options, WalContent content)
 {
     internal const string TornMessage = "repaired the log: its last write was torn";
     internal const string LengthMessage = "corrected a damaged length in the log; no entry is lost, but check the disk";
@@ -23,7 +22,7 @@ internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalConte
         + "member that may lack them, until a leader has sent them again";
 
     private LossMark? _mark;
-    private string _reason = "an earlier start has cut the log";
+    private string _reason = "an earlier run has found the loss";
 
     /// <summary>
     /// For Raft; null if the member may vote as usual. One of two voters is no exception, because the lost entries may
@@ -31,53 +30,50 @@ internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalConte
     /// </summary>
     internal LostEntries? Entries => _mark?.Entries;
 
-    /// <summary>Changes no file.</summary>
-    /// <param name="self">This member.</param>
-    /// <param name="start">The snapshot after which the log was read.</param>
-    /// <param name="database">The database.</param>
-    /// <param name="committed">The members as of the log's last committed entry.</param>
+    /// <summary>Touches no file.</summary>
     /// <exception cref="CorruptionException">Entries are lost, and no other member can have them.</exception>
-    internal void Judge(MemberId self, WalSnapshot start, DatabaseOutline database, MembershipView committed)
+    internal static LogLoss Judge(MemberOptions options, StoredMember stored)
     {
+        var (content, database) = (stored.Content, stored.Database);
+        var loss = new LogLoss(options, content);
+
         // With these flags the operator has accepted the loss.
         if (options.ForceNewCluster || options.Disk is UnsyncedDisk)
         {
-            return;
+            return loss;
         }
 
         // The lost entries may have added voters, which only the database would know.
-        var last = content.Entries.Count > 0 ? content.Entries[^1].Index : start.Index;
+        var last = content.Entries.Count > 0 ? content.Entries[^1].Index : stored.Start.Record.Index;
         var isBehind = database.ConsistentIndex > last;
-        var voters = committed.Configuration.Voters.ToHashSet();
+        var voters = stored.Committed.View.Configuration.Voters.ToHashSet();
         if (isBehind)
         {
             voters.UnionWith(MembershipStore.Read(database).Members.Where(one => !one.IsLearner).Select(one => one.Id));
         }
 
-        if (voters.SetEquals([self]))
+        if (voters.SetEquals([stored.Self]))
         {
-            if (content.Damage is { } fatal)
-            {
-                throw fatal.ToException();
-            }
-
-            return;
+            return content.Damage is { } fatal ? throw fatal.ToException() : loss;
         }
 
-        _mark = LossMark.Read(options.Disk, layout);
+        loss._mark = stored.Loss;
         if (content.Damage is { } damage)
         {
             var entries = damage.Last is var (term, index) ? new LostEntries(term, index) : LostEntries.Unknown;
-            _mark = new LossMark(damage.Term, entries).With(_mark);
-            _reason = $"{damage.Place}: {LogDamage.Problem}";
+            loss._mark = new LossMark(damage.Term, entries).With(loss._mark);
+            loss._reason = $"{damage.Place}: {LogDamage.Problem}";
         }
 
         // A mark that reaches as far as the database explains why the log is behind it.
-        if (isBehind && (_mark is null || _mark.Entries.Index < database.ConsistentIndex))
+        if (isBehind && (loss._mark is null || loss._mark.Entries.Index < database.ConsistentIndex))
         {
-            _mark = new LossMark(database.ConsistentTerm, LostEntries.Unknown).With(_mark);
-            _reason = $"the log ends at entry {last}, but the database has applied entry {database.ConsistentIndex}";
+            loss._mark = new LossMark(database.ConsistentTerm, LostEntries.Unknown).With(loss._mark);
+            loss._reason =
+                $"the log ends at entry {last}, but the database has applied entry {database.ConsistentIndex}";
         }
+
+        return loss;
     }
 
     /// <summary>
@@ -91,7 +87,7 @@ internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalConte
             : state;
 
     /// <summary>Call it before the log is cut.</summary>
-    internal void Save()
+    internal void Save(DataLayout layout)
     {
         if (_mark is null)
         {
@@ -104,7 +100,7 @@ internal sealed class LogLoss(MemberOptions options, DataLayout layout, WalConte
     }
 
     /// <summary>Logs what opening the log has done.</summary>
-    internal void Report()
+    internal void Report(DataLayout layout)
     {
         foreach (var wrong in content.WrongLengths)
         {

@@ -32,7 +32,7 @@ internal sealed class PeerService(
 
     public async Task<PeerDowngrade> IsDowngradeEnabledAsync(CancellationToken cancellation)
     {
-        var refusal = core.Damage.IsQuarantined
+        var refusal = core.State.IsQuarantined
             ? Refusal.Quarantined
             : await host.ReadIndexAsync().WaitAsync(cancellation);
         return new PeerDowngrade(refusal, refusal == Refusal.None && host.DowngradeTarget.Length > 0);
@@ -45,7 +45,7 @@ internal sealed class PeerService(
         leases.TimesHereAsync(lease, withKeys).AsTask();
 
     public Task<MemberChange> PromoteAsync(MemberId learner, string? token, CancellationToken cancellation) =>
-        core.Damage.IsQuarantined
+        core.State.IsQuarantined
             ? Task.FromResult(MemberChange.Refused(Refusal.Quarantined))
             : changes.PromoteForPeerAsync(learner, token, cancellation);
 
@@ -53,7 +53,7 @@ internal sealed class PeerService(
         source.OpenAsync(receiver);
 
     public PeerHash StoredHash(long revision) =>
-        core.Damage.IsQuarantined ? Refused(Refusal.Quarantined)
+        core.State.IsQuarantined ? Refused(Refusal.Quarantined)
         : host.CompactionHashes.FirstOrDefault(one => one.Revision == revision) is { Revision: > 0 } hash
             ? new PeerHash(Refusal.None, core.Id, hash, revision)
             : Refused(Refusal.FutureRevision);
@@ -62,7 +62,7 @@ internal sealed class PeerService(
     {
         try
         {
-            if (core.Damage.IsQuarantined)
+            if (core.State.IsQuarantined)
             {
                 return Refused(Refusal.Quarantined);
             }

@@ -127,7 +127,7 @@ internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth
     /// <summary>The read may have to wait for others: see <see cref="LinearizableReads.NextTurn"/>.</summary>
     internal void ReadIndex(IReadWaiter waiter)
     {
-        if (core.Lifetime.IsStopping || !core.Raft.PostPatiently(RaftInput.Read(waiter)))
+        if (core.State.IsStopping || !core.Raft.PostPatiently(RaftInput.Read(waiter)))
         {
             waiter.Refused(Refusal.Stopped);
         }
@@ -187,7 +187,7 @@ internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth
 
     private Refusal AddPending(ulong requestId, InternalRequestKind kind, IProposalWaiter waiter, int bytes)
     {
-        if (core.Lifetime.IsStopping)
+        if (core.State.IsStopping)
         {
             return Refusal.Stopped;
         }

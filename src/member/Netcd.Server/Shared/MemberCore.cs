@@ -5,6 +5,7 @@ using Netcd.Server.Damage;
 using Netcd.Server.Loops;
 using Netcd.Server.Membership;
 using Netcd.Server.Snapshots;
+using Netcd.Server.States;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
 
@@ -14,13 +15,15 @@ namespace Netcd.Server.Shared;
 /// What all parts of one member share. Everything here is thread safe, and nothing here can write to the store or
 /// refers to those parts: they reach the raft loop through its inbox.
 /// </summary>
-internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberLifetime lifetime)
+internal sealed class MemberCore(MemberOptions options, BootResult boot)
 {
     private readonly List<Action> _flushes = [];
 
     internal MemberOptions Options => options;
 
-    internal MemberLifetime Lifetime => lifetime;
+    internal MemberLifetime Lifetime { get; } = boot.Lifetime;
+
+    internal MemberStateKeeper State { get; } = boot.Parts.State;
 
     internal MemberId Id { get; } = boot.MemberId;
 
@@ -72,7 +75,7 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot, MemberL
     /// <summary>Sends the answers that waiters collected on the calling thread, unless the member has failed.</summary>
     internal void FlushAnswers()
     {
-        if (lifetime.Failure is null)
+        if (State.Failure is null)
         {
             FlushRefusals();
         }

@@ -2,6 +2,7 @@ using Netcd.Server.Apply;
 using Netcd.Server.Auth;
 using Netcd.Server.Damage;
 using Netcd.Server.Membership;
+using Netcd.Server.States;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
@@ -27,4 +28,6 @@ internal sealed record MemberParts(
 {
     /// <summary>The backend that is in use.</summary>
     internal Backend Backend => Store.Backend;
+
+    internal MemberStateKeeper State => Damage.State;
 }

@@ -26,7 +26,7 @@ internal sealed class SnapshotInstaller(
     MemberParts parts, MemberOptions options, DataLayout layout, SnapshotDirectory received, ReceivedScan scans,
     Action<Exception> failed)
 {
-    private readonly string _database = parts.Damage.LacksDatabase ? layout.StandInDatabase : layout.Database;
+    private readonly string _database = parts.State.LacksDatabase ? layout.StandInDatabase : layout.Database;
     private long _began;
     private ScannedDatabase? _scanned;
 

@@ -128,7 +128,7 @@ internal sealed class SnapshotKeeper(
     /// </summary>
     internal void SaveAtStop(StateMachine state)
     {
-        if (_need != Need.None && !core.Damage.LacksDatabase && state.IsWhole && state.Applied > _onDisk)
+        if (_need != Need.None && !core.State.LacksDatabase && state.IsWhole && state.Applied > _onDisk)
         {
             var source = state.Describe();
             boot.Parts.Backend.Commit();
@@ -240,7 +240,7 @@ internal sealed class SnapshotKeeper(
     // of the log calls for one, which takes a sound leader with clients.
     private bool IsDiskSnapshotDue(LogIndex applied) =>
         _saving == Saving.Idle && applied > _onDisk
-        && (core.Damage.LacksDatabase
+        && (core.State.LacksDatabase
             ? !_isHeld && IsLogLong() && HasIntervalPassed()
             : _need == Need.Forced
                 || ((_need == Need.Wanted || _isWantedForLog || applied > _onDisk + core.Options.SnapshotCount

@@ -20,7 +20,7 @@ internal sealed class SnapshotRequests(MemberCore core, MvccStore store)
     /// <summary>Called by the raft loop. Raft learns that a request has failed if it is not admitted.</summary>
     internal bool TryAdmit(Message request)
     {
-        var isAdmitted = !core.Damage.IsQuarantined && _waiting.TryTake(0);
+        var isAdmitted = !core.State.IsQuarantined && _waiting.TryTake(0);
         if (!isAdmitted)
         {
             core.Raft.Post(RaftInput.SnapshotSent(request.To, SnapshotDelivery.Failed));
@@ -44,7 +44,7 @@ internal sealed class SnapshotRequests(MemberCore core, MvccStore store)
             ("snapshot-index", index.Value),
             ("bytes", database.LengthBytes));
         var outgoing = new OutgoingSnapshot(request with { Snapshot = snapshot }, database);
-        if (core.Options.Transport is { } transport && !core.Lifetime.IsStopping)
+        if (core.Options.Transport is { } transport && !core.State.IsStopping)
         {
             transport.SendSnapshot(outgoing);
         }

@@ -81,7 +81,7 @@ internal sealed class Housekeeper : IDisposable
 
     private void PrepareLogStep()
     {
-        if (!_core.Lifetime.IsStopping && _log.PrepareStep())
+        if (!_core.State.IsStopping && _log.PrepareStep())
         {
             PrepareLog();
         }

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Scheduling;
 using Netcd.Server.Apply;
 using Netcd.Server.Changes;
 using Netcd.Server.Compaction;
@@ -36,7 +35,6 @@ internal sealed class MemberUpkeep : IDisposable
     private readonly List<RepeatedWork> _repeated = [];
     private readonly PeerPrograms _programs;
     private readonly HashComparison _hashes;
-    private readonly Completion<bool> _ready = new();
 
     // The comparison that a start without checksums needs before it serves. Belongs to the loop.
     private Comparison _comparison;
@@ -86,9 +84,6 @@ internal sealed class MemberUpkeep : IDisposable
 
     internal LeaderPriority Priority { get; }
 
-    /// <inheritdoc cref="Member.Ready"/>
-    internal Task Ready => _ready.Task;
-
     internal async Task<bool> IsSoundAtStartAsync()
     {
         var isSound = true;
@@ -114,7 +109,7 @@ internal sealed class MemberUpkeep : IDisposable
             LogScrub.Look();
             return Task.CompletedTask;
         });
-        if (_core.Damage.LacksDatabase)
+        if (_core.State.LacksDatabase)
         {
             var repair = new DatabaseRepair(_core, _intake, _programs, _housekeeper.Snapshots);
             Repeat(options.ElectionTimeout / 2, repair.LookAsync);
@@ -122,7 +117,7 @@ internal sealed class MemberUpkeep : IDisposable
             return;
         }
 
-        Repeat(_hashes.Interval, () => Ready.IsCompletedSuccessfully ? _hashes.LookAsync() : Task.CompletedTask);
+        Repeat(_hashes.Interval, () => WhileServing(_hashes.LookAsync));
         Repeat(options.DowngradeCheckInterval, _versions.EndDowngradeAsync);
         Repeat(options.Corruption.CheckInterval, () => UnlessDamagedAsync(() => WhileLeading(_corruption.CheckAsync)));
         if (AutoCompactor.Kind(options.AutoCompaction, revision()) is { } kind)
@@ -136,10 +131,8 @@ internal sealed class MemberUpkeep : IDisposable
             () => WhileLeading(_corruption.CheckCompactionsAsync));
 
         // The others do not ask a member that has not published itself.
-        Repeat(
-            defragmenter.CheckInterval,
-            () => Ready.IsCompletedSuccessfully ? defragmenter.CheckAsync() : Task.CompletedTask);
-        Repeat(Priority.Interval, () => Ready.IsCompletedSuccessfully ? Priority.LookAsync() : Task.CompletedTask);
+        Repeat(defragmenter.CheckInterval, () => WhileServing(defragmenter.CheckAsync));
+        Repeat(Priority.Interval, () => WhileServing(Priority.LookAsync));
     }
 
     internal void Ticked(ulong ticks)
@@ -172,15 +165,11 @@ internal sealed class MemberUpkeep : IDisposable
         Post(SettleVersions);
     }
 
-    /// <summary>The member will never be ready.</summary>
-    internal void Failed(Exception failure) => _ready.TrySetException(failure);
-
-    /// <summary>Ends the timers. The member is not going to be ready if it is not by now.</summary>
+    /// <summary>Ends the timers.</summary>
     public void Dispose()
     {
         _repeated.ForEach(static work => work.Dispose());
         LogScrub.Dispose();
-        _ready.TrySetCanceled();
     }
 
     // The leader determines the cluster version. Each member adjusts its storage version to it.
@@ -199,7 +188,7 @@ internal sealed class MemberUpkeep : IDisposable
         // The operator may swap the program as soon as the member serves. etcd must find the snapshot that it needs.
         if (isJoined && _comparison == Comparison.Done && !_housekeeper.Snapshots.IsForced)
         {
-            _ready.TrySetResult(true);
+            _core.State.Serve();
         }
 
         _housekeeper.SettleStorageVersion();
@@ -211,7 +200,7 @@ internal sealed class MemberUpkeep : IDisposable
     // A member in quarantine proposes nothing, and never becomes ready.
     private void Post(Action chore)
     {
-        if (!_core.Damage.IsQuarantined)
+        if (!_core.State.IsQuarantined)
         {
             Loop.PostOnce(chore);
         }
@@ -272,8 +261,10 @@ internal sealed class MemberUpkeep : IDisposable
         }
     }
 
+    private Task WhileServing(Func<Task> work) => _core.State.IsServing ? work() : Task.CompletedTask;
+
     private Task WhileLeading(Func<Task> work) =>
-        _core.Status.Leader == _core.Id && !_core.Damage.IsQuarantined ? work() : Task.CompletedTask;
+        _core.Status.Leader == _core.Id && !_core.State.IsQuarantined ? work() : Task.CompletedTask;
 
     // Until a leader is known, nobody else compacts either. Upstream also pauses only once another member leads.
     private bool IsLedByAnother() => _core.Status.Leader is { IsNone: false } leader && leader != _core.Id;

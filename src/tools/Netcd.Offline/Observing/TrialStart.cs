@@ -84,8 +84,8 @@ internal static class TrialStart
             return seen with { Obstacles = [new StartObstacle(ObstacleKind.MissingLog, message)] };
         }
 
-        // Only a scan finds damage. The callback does nothing, because a failed commit also throws.
-        var boot = new MemberBoot(options with { CheckpointFromBytes = -1 }, static _ => { }).Run();
+        // Only a scan finds damage.
+        var boot = new MemberBoot(options with { CheckpointFromBytes = -1 }).Run();
         using var log = boot.Log;
         using var backend = boot.Parts.Backend;
         try

@@ -8,6 +8,7 @@ using Netcd.Server.Boot;
 using Netcd.Server.Damage;
 using Netcd.Server.Membership;
 using Netcd.Server.Shared;
+using Netcd.Server.States;
 using Netcd.Server.Versions;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
@@ -40,7 +41,7 @@ internal sealed class SalvagedStore : IDisposable
         };
 
         // The mark names the entries that the member has refused. Only damage in the new file would change it.
-        var damage = new DamageKeeper(options, remains.Layout);
+        var damage = new DamageKeeper(options, remains.Layout, new MemberStateKeeper());
         damage.Load(remains.Mark);
         var backend = Backend.OpenAsFound(options.Disk, path, options.Backend, static _ => { });
         try

@@ -113,7 +113,7 @@ internal sealed class HashSchedule(RecorderOptions options, SteadyClock clock, R
     {
         try
         {
-            var request = new RangeRequest(MemberState.Probe) { Revision = proof.Revision - 1 };
+            var request = new RangeRequest(SourceState.Probe) { Revision = proof.Revision - 1 };
             return proof.Revision > 1 && await member.Kv.RangeAsync(request, cancellation) is not null;
         }
         catch (EtcdException)

@@ -169,7 +169,7 @@ internal sealed class RecoverCheck(World world, EtcdModel model, NewClusterCheck
         {
             try
             {
-                _ = new MemberBoot(world.Setup.Options with { Disk = disk }, static _ => { }).Run();
+                _ = new MemberBoot(world.Setup.Options with { Disk = disk }).Run();
                 return "a member starts on half of a recovery";
             }
             catch (MemberStartException refusal) when (refusal.Message.StartsWith(UnfinishedRecovery.Reason, StringComparison.Ordinal))

@@ -29,7 +29,7 @@ internal sealed class BackupOperations(ClientSide side)
         new SimStreamCall(side.Network, call, message => file.Write(SnapshotResponse.Parser.ParseFrom(message.Bytes).Blob.Span)).SendOnly();
         await call.Ended;
         if (side.Succeeded(call, status => status == Grpc.GrpcErrors.HandlerFailed
-            && (side.Judge.HasDiskFaults || call.Link.Run.Member.Damage.IsQuarantined)))
+            && (side.Judge.HasDiskFaults || call.Link.Run.Member.State.IsQuarantined)))
         {
             side.Judge.Count(call);
             if (new BackupCheck(side.Model, side.NewClusters).FindFault(file.ToArray(), call.LocalIndex) is { } fault)

@@ -27,7 +27,7 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
         // It fails only if the disk does, or if the member stops.
         var call = client.NewRootCall(new DefragmentRequest());
         if (TakeTurn(client) && await side.CallAsync(call, status => status.Code == StatusCode.Unknown
-            && (call.Link.Run.Disk.Failures > 0 || !call.Link.Run.IsOpen || call.Link.Run.Member.Damage.IsQuarantined)))
+            && (call.Link.Run.Disk.Failures > 0 || !call.Link.Run.IsOpen || call.Link.Run.Member.State.IsQuarantined)))
         {
             side.Judge.Count(call);
         }
@@ -60,7 +60,7 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
         }
 
         side.Judge.Count(call);
-        if (isCompacted && run is { IsUp: true, Member.Damage.IsQuarantined: false } && !(run.SnapshotAt >= call.SentAt))
+        if (isCompacted && run is { IsUp: true, Member.State.IsQuarantined: false } && !(run.SnapshotAt >= call.SentAt))
         {
             side.World.Tally.Add("searches for an erased value");
             var kept = call.Response<EraseResponse>().Kept;
@@ -82,7 +82,7 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
         var asked = ((HashKVRequest)call.Request).Revision;
         if (!await side.CallAsync(call, status => (status == ModelErrors.Future && asked > Model[call.LocalIndex].Revision)
             || (status == ModelErrors.Compacted && asked > 0 && asked <= Model.Now.CompactRevision)
-            || (status.Code == StatusCode.DataLoss && call.Link.Run.Member.Damage.IsQuarantined)))
+            || (status.Code == StatusCode.DataLoss && call.Link.Run.Member.State.IsQuarantined)))
         {
             return;
         }

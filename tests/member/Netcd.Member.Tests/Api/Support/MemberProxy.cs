@@ -26,6 +26,8 @@ internal sealed class MemberProxy(IMember member) : IMember
 
     public DamageKeeper Damage => member.Damage;
 
+    public Server.States.MemberStateKeeper State => member.State;
+
     public bool? Capable { get; set; }
 
     public bool? Learner { get; set; }

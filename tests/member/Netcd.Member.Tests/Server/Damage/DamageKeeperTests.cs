@@ -17,7 +17,8 @@ public sealed class DamageKeeperTests
     public DamageKeeperTests()
     {
         _disk.CreateDirectory(Layout.Member);
-        _keeper = new(new MemberOptions { Name = "m", DataDirectory = "/data", Disk = _disk }, Layout) { IsOnlyVoter = static () => true };
+        _keeper = new(new MemberOptions { Name = "m", DataDirectory = "/data", Disk = _disk }, Layout, new());
+        _keeper.State.NoteLog(isOnlyVoter: true, lacksEntries: false);
     }
 
     [Fact]
@@ -59,7 +60,7 @@ public sealed class DamageKeeperTests
             var disk = new SimDisk();
             disk.CreateDirectory(Layout.Member);
             Array.ForEach(["/", "/data"], disk.SyncDirectory);
-            var keeper = new DamageKeeper(new MemberOptions { Name = "m", DataDirectory = "/data", Disk = disk }, Layout);
+            var keeper = new DamageKeeper(new MemberOptions { Name = "m", DataDirectory = "/data", Disk = disk }, Layout, new());
             disk.CutPowerAtChange(change);
             List<LogIndex> refused = [];
             isDone = Record.Exception(() =>

@@ -18,7 +18,7 @@ public sealed class QuarantineHandOverTests
         cluster.Until(() => reopens == 1);
         cluster.Restart(victim, cluster.DiskOf(victim));
         cluster.TransportOf(victim).HasFailedRequests = hasFailedRequests;
-        Assert.True(cluster[victim].Member.Damage.LacksDatabase);
+        Assert.True(cluster[victim].Member.State.LacksDatabase);
 
         // It alone gets the last entry, so no other member can be elected.
         var (old, other) = (cluster.Leader, 3 - victim - cluster.Leader);

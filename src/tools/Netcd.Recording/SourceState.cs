@@ -12,7 +12,7 @@ namespace Netcd.Recording;
 /// <param name="DatabaseBytes">The size of the member's database.</param>
 /// <param name="QuotaBytes">Its quota; 0 if it does not report one.</param>
 /// <param name="Version">Its version.</param>
-internal sealed record MemberState(
+internal sealed record SourceState(
     string ClusterId, ClusterMoment Latest, long IndexLeadMin, long IndexLeadMax, long DatabaseBytes, long QuotaBytes,
     string Version)
 {
@@ -32,14 +32,14 @@ internal sealed record MemberState(
         return ($"{header.ClusterId:x}", new ClusterMoment(header.Revision, start));
     }
 
-    public static async Task<MemberState> ReadAsync(
+    public static async Task<SourceState> ReadAsync(
         EtcdClient member, SteadyClock clock, CancellationToken cancellation)
     {
         // No call gives the index and the revision of one instant, so the revision is read between two indexes.
         var before = await member.Maintenance.StatusAsync(cancellationToken: cancellation);
         var (cluster, latest) = await ReadRevisionAsync(member, clock, cancellation);
         var after = await member.Maintenance.StatusAsync(cancellationToken: cancellation);
-        return new MemberState(
+        return new SourceState(
             cluster, latest, (long)before.RaftAppliedIndex - latest.Revision, (long)after.RaftIndex - latest.Revision,
             after.DbSize, after.DbSizeQuota, after.Version);
     }
