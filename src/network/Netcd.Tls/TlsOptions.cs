@@ -36,4 +36,7 @@ public abstract record TlsOptions
 
     /// <summary>etcd's error for a certificate without a key, or the other way round.</summary>
     internal string IncompletePair => $"KeyFile and CertFile must both be present[key: {KeyFile}, cert: {CertFile}]";
+
+    /// <summary>Whether nobody verifies our certificate, so that it works after its end.</summary>
+    public bool IsUnverified { get; init; }
 }

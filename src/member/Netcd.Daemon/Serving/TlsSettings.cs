@@ -93,6 +93,7 @@ internal static class TlsSettings
                     MaxVersion = tls.MaxVersion,
                     TriesFirstPair = true,
                     SkipsVerification = isSelfSigned,
+                    IsUnverified = isSelfSigned,
                 },
                 TimeProvider.System,
                 logger);
@@ -163,6 +164,7 @@ internal static class TlsSettings
             var kept = folder == "client" ? tls : new TlsServerOptions
             {
                 CipherSuites = tls.CipherSuites, MinVersion = tls.MinVersion, MaxVersion = tls.MaxVersion,
+                IsUnverified = true,
             };
             return kept with { CertFile = certificate, KeyFile = key };
         }

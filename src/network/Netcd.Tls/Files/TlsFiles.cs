@@ -54,7 +54,7 @@ public sealed class TlsFiles
     internal IEnumerable<CertificateInUse> InUse()
     {
         var material = Volatile.Read(ref _material);
-        var own = material.Pair?.Chain.Select(CertificateFile.TryParse).OfType<Certificate>() ?? [];
+        var own = VerifiedPair(material)?.Chain.Select(CertificateFile.TryParse).OfType<Certificate>() ?? [];
         return own.Select((one, index) => new CertificateInUse(_options.CertFile, IsAuthority: index > 0, one)).Concat(
             material.Authorities?.All.Select(one => new CertificateInUse(_options.TrustedCAFile, true, one)) ?? []);
     }
@@ -102,6 +102,8 @@ public sealed class TlsFiles
         }
     }
 
+    private CertifiedKey? VerifiedPair(TlsMaterial material) => _options.IsUnverified ? null : material.Pair;
+
     private CertifiedKey LoadPair(PolledFile[] files)
     {
         var pair = new CertifiedKey(files[0].Loaded, files[1].Loaded);
@@ -141,7 +143,7 @@ public sealed class TlsFiles
     // certificate may also expire while the process is running.
     private void TellFault()
     {
-        var fault = _material.Pair is { } pair ? CertificateFile.FaultOf(pair.Leaf, _time.GetUtcNow()) : null;
+        var fault = VerifiedPair(_material) is { } pair ? CertificateFile.FaultOf(pair.Leaf, _time.GetUtcNow()) : null;
         if (fault != _fault && fault is not null)
         {
             TlsLog.CertificateUnacceptable(_logger, _options.CertFile, fault);

@@ -65,7 +65,7 @@ internal static class CertificateRules
             yield break;
         }
 
-        var seen = all.PeerPorts.Select(static one => (one.Certificate, Place: one.Url))
+        var seen = all.PeerPorts.Select(static one => (Certificate: UnlessAutomatic(one.Certificate), Place: one.Url))
             .Append((Certificate: all.OwnCertificate, Place: "--cert")).ToList();
         seen.AddRange(Issuers(all, seen.Select(static one => one.Certificate)));
         var expired = seen
@@ -180,6 +180,10 @@ internal static class CertificateRules
         };
     }
 
+    // Nobody verifies the certificate of --peer-auto-tls, so it works after its end.
+    private static SeenCertificate? UnlessAutomatic(SeenCertificate? ofPeer) =>
+        ofPeer is { Subject: "O=etcd", Issuer: "O=etcd" } ? null : ofPeer;
+
     private static bool EndsSoon(SeenCertificate certificate, DateTimeOffset now) =>
         certificate.NotAfter - now is var left && left.TotalDays < NoticeDaysMax
         && left < (certificate.NotAfter - certificate.NotBefore) / LifetimesPerNotice;
@@ -190,7 +194,7 @@ internal static class CertificateRules
         foreach (var member in cluster.Answering)
         {
             all.Add((member.Seen.Certificate, $"the client port of {member}"));
-            all.Add((member.Member.PeerPort?.Certificate, $"the peer port of {member}"));
+            all.Add((UnlessAutomatic(member.Member.PeerPort?.Certificate), $"the peer port of {member}"));
             all.AddRange(member.Pages.TakeLast(1).SelectMany(page => InMetrics(page, member)));
         }
 
