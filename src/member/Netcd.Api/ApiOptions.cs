@@ -67,6 +67,9 @@ public sealed record ApiOptions
     /// <summary><c>--key-limits</c>; null for none.</summary>
     public KeyLimitSource? KeyLimits { get; init; }
 
+    /// <summary>Returns how the member gets on with the others.</summary>
+    public Func<IReadOnlyList<Server.Peers.PeerContact>> Peers { get; init; } = static () => [];
+
     /// <summary>The connections of the listeners for clients.</summary>
     public OpenConnections Connections { get; init; } = new();
 

@@ -1,6 +1,7 @@
 using Netcd.Api;
 using Netcd.Api.Auditing;
 using Netcd.Api.Metrics;
+using Netcd.Api.Web;
 using Netcd.Daemon.Logging;
 using Netcd.Daemon.Serving;
 using Netcd.Grpc.Server;
@@ -39,8 +40,10 @@ internal sealed class DaemonMember : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly MemberOwner _owner;
     private readonly ExpiryWatch _expiry;
-    private readonly List<GrpcHost> _hosts = [];
+    private readonly ClientPorts _clients;
     private GrpcHost? _peerHost;
+    private GrpcHost? _metricsHost;
+    private volatile RequestDelegate _metricsPages = ReopeningPages.HandleAsync;
     private Member? _member;
     private ApiServer? _api;
     private CallMonitor? _calls;
@@ -49,8 +52,10 @@ internal sealed class DaemonMember : IAsyncDisposable
     private KeyLimitReloader? _keyLimits;
 
     private DaemonMember(
-        DaemonOptions options, PeerTransport transport, ExpiryWatch expiry, ILogger logger, MemberOwner owner)
+        DaemonOptions options, PeerTransport transport, ExpiryWatch expiry, ClientPorts clients, ILogger logger,
+        MemberOwner owner)
     {
+        _clients = clients;
         _options = options;
         _transport = transport;
         _logger = logger;
@@ -93,10 +98,17 @@ internal sealed class DaemonMember : IAsyncDisposable
         // The members of a cluster usually have the same limit on files.
         var transport = new PeerTransport(peers with { HasFewConnections = !HasPlentyOfFiles(owner) });
         var expiry = new ExpiryWatch([clientTls?.Files, peerTls?.Files, peers.Tls?.Files], TimeProvider.System, logger);
-        var host = new DaemonMember(options, transport, expiry, logger, owner);
+        var clients = new ClientPorts(options, logger);
+        var host = new DaemonMember(options, transport, expiry, clients, logger, owner);
         try
         {
             await host.ServePeersAsync(peerTls);
+            clients.Listen();
+            if (owner.IsReopening)
+            {
+                await host.ServeMetricsAsync(clientTls);
+            }
+
             var member = await host.OpenAsync(tokens, peers.Tls, loggers, provider, cancellation);
             await member.ResumeJoinAsync();
             if (!await member.IsSoundAtStartAsync())
@@ -106,12 +118,15 @@ internal sealed class DaemonMember : IAsyncDisposable
 
             member.Start();
             owner.Started?.Invoke(member);
-            await host.ServeMetricsAsync(clientTls);
-            DaemonLog.NowServing(
-                logger, member.Id.ToString(), options.AdvertisePeerUrls, options.ListenPeerUrls,
-                options.AdvertiseClientUrls, options.ListenClientUrls, options.ListenMetricsUrls);
-            await (member.State.LacksDatabase ? Task.CompletedTask : member.Ready.WaitAsync(cancellation));
-            await host.ServeClientsAsync(clientTls);
+            await host.ServeStartedAsync(member, clientTls);
+            if (member.State.LacksDatabase)
+            {
+                DaemonLog.InQuarantine(logger, member.Damage.Mark.Database ?? "");
+                return host;
+            }
+
+            await member.Ready.WaitAsync(cancellation);
+            clients.LogServing();
             return host;
         }
         catch
@@ -123,7 +138,7 @@ internal sealed class DaemonMember : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // It has handed over already, and no open call may finish.
+        // It has handed over already, and no open call can finish.
         if (_member?.State.IsClosingDatabase == true)
         {
             await CloseAsync(new CancellationToken(canceled: true));
@@ -145,12 +160,15 @@ internal sealed class DaemonMember : IAsyncDisposable
     /// </summary>
     public async Task CloseAsync(CancellationToken drain)
     {
-        foreach (var host in _hosts)
+        _member?.State.TurnAwayWaitingClients();
+        if (_metricsHost is not null)
         {
-            await host.StopAsync(drain);
-            await host.DisposeAsync();
+            await _metricsHost.StopAsync(drain);
+            await _metricsHost.DisposeAsync();
         }
 
+        await _clients.StopAsync(drain);
+        _clients.Dispose();
         _tracing?.Dispose();
         _expiry.Dispose();
         _keyLimits?.Dispose();
@@ -196,7 +214,10 @@ internal sealed class DaemonMember : IAsyncDisposable
             "netcd_build_info", "Version of netcd.", () => [(MetricsPage.Labels(("version", ProductVersion.Own)), 1)]);
         _api = new ApiServer(
             member,
-            HostSettings.Api(_options, tokens, provider) with { AccessLog = accessLog, KeyLimits = _keyLimits?.Source },
+            HostSettings.Api(_options, tokens, provider) with
+            {
+                AccessLog = accessLog, KeyLimits = _keyLimits?.Source, Peers = _transport.Contacts,
+            },
             page, TimeProvider.System, loggers.CreateLogger("Netcd.Api.Etcd"), _calls, OnFatal);
         return member;
     }
@@ -244,75 +265,48 @@ internal sealed class DaemonMember : IAsyncDisposable
     // while it waits for the others.
     private async Task ServeMetricsAsync(TlsServer? tls)
     {
-        if (_options.ListenMetricsUrls.Count == 0)
+        if (_options.ListenMetricsUrls.Count == 0 || _metricsHost is not null)
         {
             return;
         }
 
         var connectionsMax = MetricsConnectionsMin + (AddedMetricsFiles / _options.ListenMetricsUrls.Count);
-
-        // Not null: the member was opened before.
-        _hosts.Add(await StartWebAsync(
-            _options.ListenMetricsUrls, tls, "metrics", _api!.HandleMetricsAsync,
-            () => new ConnectionSlots(connectionsMax, MetricsIdleMax), HostSettings.Limits(_options)));
+        _metricsHost = await StartWebAsync(
+            _options.ListenMetricsUrls, tls, "metrics", http => _metricsPages(http),
+            () => new ConnectionSlots(connectionsMax, MetricsIdleMax), HostSettings.Limits(_options));
         foreach (var url in _options.ListenMetricsUrls)
         {
             DaemonLog.ServingMetrics(_logger, url.Text);
         }
     }
 
-    private async Task ServeClientsAsync(TlsServer? tls)
+    private async Task ServeStartedAsync(Member member, TlsServer? tls)
     {
         // Not null, because the member has already been opened.
         var api = _api!;
-        var hasHttp = _options.ListenClientHttpUrls.Count > 0;
+        _metricsPages = api.HandleMetricsAsync;
+        await ServeMetricsAsync(tls);
 
         // With the .NET runtime, each of its libraries is an open file too.
         var reserved = OwnFiles + AddedPeerFiles + AddedMetricsFiles + (int)FileDescriptors.CountOpen();
         var slots = new ConnectionSlots(Math.Max(1, _owner.OpenFilesMax - reserved));
-        var addresses = ListenAddress.Of(_options.ListenClientUrls);
-        var webAddresses = ListenAddress.Of(_options.ListenClientHttpUrls);
-        ListenAddress[] all = [.. addresses, .. webAddresses];
-
-        var serves = !_member!.State.LacksDatabase; // Not null, like the API.
-        var host = await StartAsync(all, new GrpcHostOptions
-        {
-            Listeners =
-            [
-                .. addresses.Select(address => Listener(address, tls, "client", slots, true, !hasHttp || !serves)),
-                .. webAddresses.Select(address => Listener(address, tls, "client", slots, servesGrpc: false)),
-            ],
-            Methods = api.Methods,
-            Web = api.HandleWebAsync,
-            Logger = _logger,
-            Fatal = OnFatal,
-            Damaged = api.StatusOf,
-            Observer = _calls,
-            Limits = HostSettings.Limits(_options),
-        });
-        _hosts.Add(host);
-        if (!serves)
-        {
-            DaemonLog.InQuarantine(_logger, _member.Damage.Mark.Database ?? "");
-            return;
-        }
-
-        // Scripts connect as soon as they read this line, so the ports must be open.
-        DaemonLog.Ready(_logger);
-        DaemonLog.ServiceStatus(_logger, string.Empty, "SERVING");
-        for (var i = 0; i < all.Length; i++)
-        {
-            var traffic = hasHttp ? i < addresses.Count ? "grpc" : "http" : "grpc+http";
-            if (all[i].HasPlaintext)
+        await _clients.StartAsync(
+            member,
+            address => Listener(address, tls, "client", slots) with { Connections = api.Connections },
+            listeners => new GrpcHostOptions
             {
-                DaemonLog.ServingInsecurely(_logger, traffic, $"{host.EndPoints[i]}");
-            }
-
-            if (all[i].HasTls)
-            {
-                DaemonLog.ServingSecurely(_logger, traffic, $"{host.EndPoints[i]}");
-            }
-        }
+                Listeners = listeners,
+                Methods = api.Methods,
+                Web = api.HandleWebAsync,
+                Logger = _logger,
+                Fatal = OnFatal,
+                Damaged = api.StatusOf,
+                Observer = _calls,
+                Limits = HostSettings.Limits(_options),
+            });
+        DaemonLog.NowServing(
+            _logger, member.Id.ToString(), _options.AdvertisePeerUrls, _options.ListenPeerUrls,
+            _options.AdvertiseClientUrls, _options.ListenClientUrls, _options.ListenMetricsUrls);
     }
 
     /// <summary>Starts a host that serves HTTP without gRPC.</summary>
@@ -321,9 +315,9 @@ internal sealed class DaemonMember : IAsyncDisposable
         GrpcLimits limits)
     {
         var addresses = ListenAddress.Of(urls);
-        return StartAsync(addresses, new GrpcHostOptions
+        return ListenAddress.StartHostAsync(addresses, new GrpcHostOptions
         {
-            Listeners = [.. addresses.Select(address => Listener(address, tls, kind, slots(), servesGrpc: false))],
+            Listeners = [.. addresses.Select(address => Listener(address, tls, kind, slots()))],
             Web = web,
             Logger = _logger,
             Fatal = OnFatal,
@@ -331,35 +325,12 @@ internal sealed class DaemonMember : IAsyncDisposable
         });
     }
 
-    private static async Task<GrpcHost> StartAsync(IReadOnlyList<ListenAddress> addresses, GrpcHostOptions options)
-    {
-        var host = new GrpcHost(options);
-        try
-        {
-            await host.StartAsync();
-            return host;
-        }
-        catch (Exception problem)
-        {
-            await host.DisposeAsync();
-            if (problem is ListenException taken)
-            {
-                throw addresses.First(address => address.EndPoint.Equals(taken.EndPoint)).Refusal(taken);
-            }
-
-            throw;
-        }
-    }
-
-    private ListenerOptions Listener(
-        ListenAddress address, TlsServer? tls, string kind, ConnectionSlots slots, bool servesGrpc = true,
-        bool servesWeb = true)
+    private ListenerOptions Listener(ListenAddress address, TlsServer? tls, string kind, ConnectionSlots slots)
     {
         address.RemoveSocketFile();
         return new ListenerOptions
         {
             Slots = slots,
-            Connections = kind == "client" ? _api?.Connections : null,
             ReusesPort = _options.ReusesPort,
             ReusesAddress = _options.ReusesAddress,
             EndPoint = address.EndPoint,
@@ -368,9 +339,7 @@ internal sealed class DaemonMember : IAsyncDisposable
             AllowsPlaintext = address.HasPlaintext,
             Kind = kind,
             UnsentBytesMax = kind == "peer" ? PeerOptions.UnsentBytesMax : null,
-            AdmitsHttp2 = kind == "client" && _member?.State.LacksDatabase == true ? Task.FromResult(false) : null,
-            ServesGrpc = servesGrpc,
-            ServesWeb = servesWeb,
+            ServesGrpc = false,
         };
     }
 }

@@ -9,7 +9,6 @@ using Netcd.Daemon.Process;
 using Netcd.Daemon.Serving;
 using Netcd.Native.Processes;
 using Netcd.Server.Damage;
-using Netcd.Server.Opening;
 
 namespace Netcd.Daemon;
 
@@ -21,7 +20,6 @@ internal static class Launcher
 {
     private const int ExitUsage = 2;
     private const int ExitFailure = 1;
-    private const int ExitPanic = 2;
 
     public static async Task<int> RunAsync(string[] arguments)
     {
@@ -201,7 +199,7 @@ internal static class Launcher
 
     private static async Task<int> ServeAsync(DaemonOptions options, ZapLoggerProvider provider, ILogger logger)
     {
-        using var uncaught = new UncaughtFailures(provider, failure => Stop(provider, failure));
+        using var uncaught = new UncaughtFailures(provider, failure => FatalExit.Run(provider, failure));
         using var files = OpenFilesMonitor.OfProcess(logger);
         Report(options, logger);
         if (!CanUseData(options, logger))
@@ -271,11 +269,16 @@ internal static class Launcher
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, reopen.Token);
         var owner = new MemberOwner
         {
-            Fatal = failure => Stop(provider, failure),
+            Fatal = failure => FatalExit.Run(provider, failure),
             Removed = removed,
             Reopen = () => _ = reopen.CancelAsync(),
             OpenFilesMax = OpenFiles.RaiseLimit(),
-            Opened = member => QuitSignal.Ask(member.DescribeLoops),
+            IsReopening = !isFirst,
+            Opened = member =>
+            {
+                QuitSignal.Ask(member.DescribeLoops);
+                FatalExit.LeaveErrorIn(options.DataDirectory);
+            },
 
             // Members may have joined since the first round.
             Adjust = member => member with { ForceNewCluster = member.ForceNewCluster && isFirst },
@@ -405,15 +408,6 @@ internal static class Launcher
     {
         DaemonLog.ReceivedSignal(logger, signal == PosixSignal.SIGINT ? "interrupt" : "terminated");
         return SignalExit.Reraise(signal);
-    }
-
-    // The state behind an acknowledgement may be lost, so the member must not answer anything more. Therefore nothing
-    // is closed, and only log lines are flushed.
-    private static void Stop(ZapLoggerProvider provider, Exception failure)
-    {
-        provider.Write(LogLevel.Critical, "daemon/main", "fatal error; stopping the process", [], failure);
-        QueuedLogStream.DrainAll(QueuedLogStream.ExitTimeout);
-        Environment.Exit(failure is LostLogException ? ExitPanic : ExitFailure);
     }
 
     private static void Report(DaemonOptions options, ILogger logger)

@@ -17,6 +17,9 @@ internal sealed class MemberOwner
     /// <inheritdoc cref="MemberOptions.OnReopen"/>
     public Action? Reopen { get; init; }
 
+    /// <summary>Whether the member was closed in this process after <see cref="Reopen"/>.</summary>
+    public bool IsReopening { get; init; }
+
     /// <summary>The limit on open files, from which the limit on client connections follows.</summary>
     public required int OpenFilesMax { get; init; }
 

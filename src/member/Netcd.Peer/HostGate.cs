@@ -65,7 +65,8 @@ internal sealed class HostGate
 
     public void ReportDisconnected(MemberId id) => Tell(id, static (host, id) => host.ReportDisconnected(id));
 
-    public void ReportRemovedFromCluster() => Tell(MemberId.None, static (host, _) => host.ReportRemovedFromCluster());
+    public void ReportRemovedFromCluster(MemberId by) =>
+        Tell(by, static (host, by) => host.ReportRemovedFromCluster(by));
 
     public void ReportRejectedDatabase() => Tell(MemberId.None, static (host, _) => host.ReportRejectedDatabase());
 

@@ -15,9 +15,11 @@ namespace Netcd.Peer;
 /// </summary>
 internal sealed class PeerLink : IAsyncDisposable
 {
+    private const int ErrorLengthMax = 300;
+
     private readonly PeerContext _context;
 
-    // Guards the outgoing streams and the activity.
+    // Guards the outgoing streams, the activity and the last error.
     private readonly Lock _gate = new();
     private readonly OutgoingStream?[] _outgoing = new OutgoingStream?[2];
     private readonly IncomingStream[] _incoming;
@@ -29,6 +31,7 @@ internal sealed class PeerLink : IAsyncDisposable
     private long _activeSince;
     private bool _wasEstablished;
     private bool _isStopped;
+    private (string Text, DateTimeOffset Time)? _lastError;
 
     // When the last link heartbeat was sent, and until when a late one has an effect. Written by the clock.
     private long _beatAt;
@@ -80,6 +83,17 @@ internal sealed class PeerLink : IAsyncDisposable
     /// <summary>Whether all four streams are connected.</summary>
     public bool IsWhole => Outgoing(StreamKind.Message) is not null && Outgoing(StreamKind.MsgApp) is not null
         && _incoming.Length > 0 && Array.TrueForAll(_incoming, static stream => stream.IsEstablished);
+
+    public PeerContact Contact
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return new PeerContact(Id, IsActive: _activeSince != 0, _lastError);
+            }
+        }
+    }
 
     private string LocalName => _context.Gate.Host?.Id.ToString() ?? "";
 
@@ -224,7 +238,7 @@ internal sealed class PeerLink : IAsyncDisposable
         lock (_gate)
         {
             _wasEstablished |= isStream;
-            if (_activeSince != 0)
+            if (_activeSince != 0 || _isStopped)
             {
                 return;
             }
@@ -234,6 +248,16 @@ internal sealed class PeerLink : IAsyncDisposable
 
         _context.Metrics.ActivePeers.With(LocalName, Name).Increment();
         PeerLog.PeerActive(_context.Logger, Id);
+    }
+
+    /// <summary>Keeps the reason why a stream from the peer has failed. Anybody who may read metrics gets it.</summary>
+    public void NoteError(string problem)
+    {
+        var now = _context.Time.GetUtcNow();
+        lock (_gate)
+        {
+            _lastError = (problem[..Math.Min(problem.Length, ErrorLengthMax)], now);
+        }
     }
 
     /// <summary>
@@ -291,16 +315,22 @@ internal sealed class PeerLink : IAsyncDisposable
     {
         if (!Interlocked.Exchange(ref _hasClaimedRemoval, true))
         {
-            _context.Gate.ReportRemovedFromCluster();
+            _context.Gate.ReportRemovedFromCluster(Id);
             PeerLog.RemovedFromCluster(_context.Logger, Id);
         }
     }
 
     public async ValueTask DisposeAsync()
     {
+        bool wasActive;
         lock (_gate)
         {
-            _isStopped = true;
+            (wasActive, _activeSince, _isStopped) = (_activeSince != 0, 0, true);
+        }
+
+        if (wasActive)
+        {
+            _context.Metrics.ActivePeers.With(LocalName, Name).Add(-1);
         }
 
         Outgoing(StreamKind.Message)?.Close();

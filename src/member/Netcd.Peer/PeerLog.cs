@@ -31,7 +31,7 @@ internal static partial class PeerLog
     public static partial void StreamLost(
         ILogger logger, string streamReaderType, MemberId remotePeerId, string error);
 
-    [LoggerMessage(6, LogLevel.Critical, "the member has been permanently removed from the cluster {RemotePeerId}")]
+    [LoggerMessage(6, LogLevel.Warning, "the member has been permanently removed from the cluster {RemotePeerId}")]
     public static partial void RemovedFromCluster(ILogger logger, MemberId remotePeerId);
 
     /// <summary>A peer has answered 412 with this text.</summary>

@@ -62,6 +62,10 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
 
     internal IEnumerable<OutgoingStream> OutgoingStreams => _entries.SelectMany(entry => entry.Peer.OutgoingStreams);
 
+    /// <summary>Returns how this member gets on with each peer.</summary>
+    public IReadOnlyList<PeerContact> Contacts() =>
+        [.. Volatile.Read(ref _entries).Select(static entry => entry.Peer.Contact)];
+
     /// <summary>Answers a request on the peer port.</summary>
     public Task HandleAsync(HttpContext http) => _routes.HandleAsync(http);
 

@@ -92,6 +92,9 @@ public interface IMember
     /// <summary>What the member is doing.</summary>
     MemberStateKeeper State { get; }
 
+    /// <summary>The room on its disks.</summary>
+    FreeSpace FreeSpace { get; }
+
     /// <summary>What is damaged. Report every <see cref="CorruptionException"/> of a read to it.</summary>
     DamageKeeper Damage { get; }
 

@@ -92,8 +92,9 @@ public sealed class Member : IMember, IDisposable
             RenewsFast = options.FastLeaseRenewal,
         };
         _strictMembers = new StrictMembers(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
-        Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, () => Auth);
         var peers = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
+        Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, peers, () => Auth);
+        FreeSpace = new FreeSpace(_core);
         Defragmenter = new MemberDefragmenter(_core, store, Parts.Alarms.Has, new DefragmentTurns(cluster, peers));
         Eraser = new MemberEraser(_core, store, boot.Log, _intake, _housekeeper, Defragmenter);
         var source = new DatabaseSource(_core, store);
@@ -112,6 +113,9 @@ public sealed class Member : IMember, IDisposable
 
     /// <inheritdoc/>
     public MemberStateKeeper State => Parts.State;
+
+    /// <inheritdoc/>
+    public FreeSpace FreeSpace { get; }
 
     /// <inheritdoc/>
     public MemberChanges Changes { get; }

@@ -5,4 +5,7 @@ public sealed class MemberStartException(string message) : Exception(message)
 {
     /// <summary>Whether another member's database would let it start.</summary>
     internal bool NeedsDatabase { get; init; }
+
+    /// <summary>Whether the only voter's log is older than its database.</summary>
+    internal bool IsLogBehind { get; init; }
 }

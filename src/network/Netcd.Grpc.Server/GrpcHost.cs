@@ -33,7 +33,7 @@ public sealed class GrpcHost : IAsyncDisposable
         var kestrel = KestrelOptions(options);
         foreach (var listener in options.Listeners)
         {
-            Listen(kestrel, listener);
+            AddListener(kestrel, listener);
         }
 
         _server = new KestrelServer(Options.Create(kestrel), _transport, NullLoggerFactory.Instance);
@@ -44,6 +44,13 @@ public sealed class GrpcHost : IAsyncDisposable
     /// </summary>
     /// <exception cref="ListenException">The address is in use or does not belong to this machine.</exception>
     public static IDisposable Reserve(EndPoint endPoint, bool reusesPort) => ListenSocket.Reserve(endPoint, reusesPort);
+
+    /// <summary>
+    /// Opens an address for a later host: see <see cref="ListenerOptions.Socket"/>. Clients connect, and wait for it.
+    /// </summary>
+    /// <exception cref="ListenException">The address is in use or does not belong to this machine.</exception>
+    public static System.Net.Sockets.Socket Listen(EndPoint endPoint, bool reusesAddress) =>
+        ListenSocket.Listen(endPoint, reusesPort: false, reusesAddress, unsentBytesMax: null);
 
     /// <summary>
     /// The bound addresses, in the order of the options. They contain the actual port where the options have port 0.
@@ -88,7 +95,7 @@ public sealed class GrpcHost : IAsyncDisposable
         return kestrel;
     }
 
-    private void Listen(KestrelServerOptions kestrel, ListenerOptions listener)
+    private void AddListener(KestrelServerOptions kestrel, ListenerOptions listener)
     {
         var halfOpen = new HalfOpenGate(_options.Limits.HalfOpenConnectionsMax);
         kestrel.Listen(listener.EndPoint, listen =>

@@ -6,13 +6,16 @@ using Netcd.Tls.Trust;
 namespace Netcd.Grpc.Server;
 
 /// <summary>An address to listen on, with its options.</summary>
-public sealed class ListenerOptions
+public sealed record ListenerOptions
 {
     /// <summary>
     /// An <see cref="IPEndPoint"/>, whose port may be 0 to let the system choose one, or a <see
     /// cref="System.Net.Sockets.UnixDomainSocketEndPoint"/>.
     /// </summary>
     public required EndPoint EndPoint { get; init; }
+
+    /// <summary>The result of <see cref="GrpcHost.Listen"/> for that address; null to let the host bind it.</summary>
+    public System.Net.Sockets.Socket? Socket { get; init; }
 
     /// <summary>The TLS configuration; null for plaintext. Listeners may share it.</summary>
     public TlsServer? Tls { get; init; }

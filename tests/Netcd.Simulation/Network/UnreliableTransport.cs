@@ -68,7 +68,7 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
 
         public void ReportDisconnected(MemberId id) => host.ReportDisconnected(id);
 
-        public void ReportRemovedFromCluster() => host.ReportRemovedFromCluster();
+        public void ReportRemovedFromCluster(MemberId by) => host.ReportRemovedFromCluster(by);
 
         public IncomingSnapshot OpenIncomingSnapshot(LogIndex index) => host.OpenIncomingSnapshot(index);
 

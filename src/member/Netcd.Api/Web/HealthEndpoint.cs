@@ -13,6 +13,8 @@ namespace Netcd.Api.Web;
 /// </summary>
 internal sealed class HealthEndpoint
 {
+    public const string Healthy = """{"health":"true","reason":""}""";
+
     private readonly ApiContext _api;
     private readonly Counter _successes = new();
     private readonly Counter _failures = new();
@@ -24,17 +26,22 @@ internal sealed class HealthEndpoint
         api.Metrics.Page.Add("etcd_server_health_failures", "Times that /health said false.", _failures);
     }
 
+    public static string Unhealthy(string reason) => $$"""{"health":"false","reason":"{{reason}}"}""";
+
+    /// <summary>kubeadm before 1.31 restarts a member that fails this form, which ends no quarantine.</summary>
+    public static bool AsksForLiveness(HttpContext context) => context.Request.Query["serializable"] == "true";
+
     public async Task HandleAsync(HttpContext context)
     {
         var query = context.Request.Query;
-        var isSerializable = query["serializable"] == "true";
+        var isSerializable = AsksForLiveness(context);
         var excluded = query["exclude"].OfType<string>().ToHashSet(StringComparer.Ordinal);
-        var reason = HealthReads.Quarantine(_api) ?? FindAlarm(excluded) ?? FindNoLeader(isSerializable)
-            ?? await FindReadErrorAsync(isSerializable);
+        var reason = (isSerializable ? null : HealthReads.Quarantine(_api)) ?? FindAlarm(excluded)
+            ?? FindNoLeader(isSerializable) ?? await FindReadErrorAsync(isSerializable);
         if (reason is not null)
         {
             _failures.Increment();
-            var output = $$"""{"health":"false","reason":"{{reason}}"}""";
+            var output = Unhealthy(reason);
             _api.Logger.LogWarning(
                 "/health error {Output} {StatusCode}", output, StatusCodes.Status503ServiceUnavailable);
             await WebErrors.ErrorAsync(context, StatusCodes.Status503ServiceUnavailable, output);
@@ -44,7 +51,7 @@ internal sealed class HealthEndpoint
         _successes.Increment();
         _api.Logger.LogDebug("/health OK {StatusCode}", StatusCodes.Status200OK);
         context.Response.ContentType = "text/plain; charset=utf-8";
-        await WebErrors.WriteAsync(context, """{"health":"true","reason":""}""");
+        await WebErrors.WriteAsync(context, Healthy);
     }
 
     private string? FindAlarm(HashSet<string> excluded)

@@ -3,6 +3,7 @@ using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Server;
 using Netcd.Server.Damage;
+using Netcd.Server.States;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 
@@ -40,9 +41,24 @@ internal static class HealthReads
     /// </summary>
     public static async Task<string?> LinearizableAsync(ApiContext api)
     {
+        var state = api.Member.State;
+        if (!state.MayServe)
+        {
+            return NotServing(state);
+        }
+
         var answered = new TaskCompletionSource<Refusal>(TaskCreationOptions.RunContinuationsAsynchronously);
         api.Member.ReadIndex(new ReadIndexCall(refusal => answered.TrySetResult(refusal)));
         var refusal = await answered.Task;
-        return refusal == Refusal.None ? Serializable(api) : ErrorTable.For(refusal).Message;
+        if (refusal != Refusal.None)
+        {
+            return ErrorTable.For(refusal).Message;
+        }
+
+        // A member may have a leader, and still keep its clients waiting.
+        return state.IsServing ? Serializable(api) : NotServing(state);
     }
+
+    private static string NotServing(MemberStateKeeper state) =>
+        $"the member is not serving: {StateText.Of(state.Current).Reason}";
 }

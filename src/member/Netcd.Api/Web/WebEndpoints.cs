@@ -38,6 +38,7 @@ internal sealed class WebEndpoints
         var health = new HealthEndpoint(api);
         _metrics.Add("/metrics", MetricsAsync);
         _metrics.Add("/health", http => GetAsync(http, health.HandleAsync));
+        _metrics.Add(StateEndpoint.Path, http => GetAsync(http, one => StateEndpoint.HandleAsync(one, api)));
         var checks = new CheckEndpoint(api);
         foreach (var (path, what) in checks.ByPath)
         {
@@ -59,8 +60,28 @@ internal sealed class WebEndpoints
         .. _api.Options.ProfilesEnabled ? new[] { ProfileEndpoints.Prefix } : [],
     ];
 
-    /// <summary>Serves the endpoints of client listeners.</summary>
-    public Task HandleAsync(HttpContext context)
+    /// <summary>Serves the endpoints of client listeners. As in etcd, they wait until the member serves.</summary>
+    public Task HandleAsync(HttpContext context) =>
+        _api.Member.State.Admission is { IsCompleted: false } admission && WebPath.Of(context) != StateEndpoint.Path
+            ? HoldAsync(context, admission)
+            : RouteAsync(context);
+
+    /// <summary>Serves the endpoints of <c>--listen-metrics-urls</c>: only health, metrics and the state.</summary>
+    public Task HandleMetricsAsync(HttpContext context)
+    {
+        var path = WebPath.Of(context);
+        return WebPath.FindBetter(path, static _ => false) is { } better
+            ? WebPath.RedirectAsync(context, better)
+            : HandleMetricsAsync(context, path);
+    }
+
+    private async Task HoldAsync(HttpContext context, Task admission)
+    {
+        await admission.WaitAsync(context.RequestAborted);
+        await RouteAsync(context);
+    }
+
+    private Task RouteAsync(HttpContext context)
     {
         var path = WebPath.Of(context);
         if (path.StartsWith(OldGatewayPrefix, StringComparison.Ordinal))
@@ -69,7 +90,7 @@ internal sealed class WebEndpoints
         }
 
         // Clients of the gateway go to another member after a lost connection, but not after an answer.
-        if (_api.Member.State.IsQuarantined && path.StartsWith(GatewayPrefix, StringComparison.Ordinal))
+        if (!_api.Member.State.IsServing && path.StartsWith(GatewayPrefix, StringComparison.Ordinal))
         {
             context.Abort();
             return Task.CompletedTask;
@@ -92,15 +113,6 @@ internal sealed class WebEndpoints
             : HandleMetricsAsync(context, path);
     }
 
-    /// <summary>Serves the endpoints of <c>--listen-metrics-urls</c>: only health and metrics.</summary>
-    public Task HandleMetricsAsync(HttpContext context)
-    {
-        var path = WebPath.Of(context);
-        return WebPath.FindBetter(path, static _ => false) is { } better
-            ? WebPath.RedirectAsync(context, better)
-            : HandleMetricsAsync(context, path);
-    }
-
     private Task HandleMetricsAsync(HttpContext context, string path) =>
         _metrics.TryGetValue(path, out var page) ? page(context) : WebErrors.NotFoundAsync(context);
 
@@ -109,6 +121,7 @@ internal sealed class WebEndpoints
         MaxRequestBytes = api.Options.MaxRequestBytes,
         Time = api.Time,
         Observer = api.Observer,
+        Fault = api.Faults.Answer,
         HasErrorField = () => ServerVersion.IsLower(api.Member.ClusterVersion, "3.6.0"),
     };
 

@@ -48,6 +48,42 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
         }
     }
 
+    /// <summary>Starts a host that listens on the addresses.</summary>
+    /// <exception cref="StartException">An address is in use, or does not belong to this machine.</exception>
+    public static async Task<GrpcHost> StartHostAsync(IReadOnlyList<ListenAddress> addresses, GrpcHostOptions options)
+    {
+        var host = new GrpcHost(options);
+        try
+        {
+            await host.StartAsync();
+            return host;
+        }
+        catch (Exception problem)
+        {
+            await host.DisposeAsync();
+            if (problem is ListenException taken)
+            {
+                throw addresses.First(address => address.EndPoint.Equals(taken.EndPoint)).Refusal(taken);
+            }
+
+            throw;
+        }
+    }
+
+    /// <inheritdoc cref="GrpcHost.Listen"/>
+    /// <exception cref="StartException">The address is in use, or does not belong to this machine.</exception>
+    public Socket Listen(bool reusesAddress)
+    {
+        try
+        {
+            return GrpcHost.Listen(EndPoint, reusesAddress);
+        }
+        catch (ListenException problem)
+        {
+            throw Refusal(problem);
+        }
+    }
+
     /// <summary>Removes the socket file of an earlier run.</summary>
     /// <exception cref="StartException">The file cannot be removed.</exception>
     public void RemoveSocketFile()
@@ -68,8 +104,7 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
         }
     }
 
-    /// <summary>Returns the error with which the start fails if it is not possible to listen on an address.</summary>
-    public StartException Refusal(ListenException problem) => Refusal(Urls[0], problem.Reason, problem);
+    private StartException Refusal(ListenException problem) => Refusal(Urls[0], problem.Reason, problem);
 
     private IDisposable Reserve(bool reusesPort)
     {

@@ -9,6 +9,7 @@ internal static class StandingText
 {
     private const string Ready = "ready";
     private const string Quarantined = "quarantined";
+    private const string Abstaining = "abstaining";
 
     public static string Of(MemberId id, LeaderStanding standing) => string.Create(
         CultureInfo.InvariantCulture, $"{id} {standing.Priority} {WordOf(standing)}");
@@ -17,9 +18,14 @@ internal static class StandingText
     public static LeaderStanding? TryRead(string text, MemberId id) =>
         text.Split(' ') is [var member, var number, var word, ..] && member == $"{id}"
         && int.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var priority)
-            ? new LeaderStanding(priority, Declines: word != Ready, IsQuarantined: word == Quarantined)
+            ? new LeaderStanding(priority, word != Ready, word == Quarantined, word == Abstaining)
             : null;
 
-    private static string WordOf(LeaderStanding standing) =>
-        standing.IsQuarantined ? Quarantined : standing.Declines ? "declines" : Ready;
+    private static string WordOf(LeaderStanding standing) => standing switch
+    {
+        { IsQuarantined: true } => Quarantined,
+        { Abstains: true } => Abstaining,
+        { Declines: true } => "declines",
+        _ => Ready,
+    };
 }

@@ -122,6 +122,7 @@ internal sealed class IncomingStream(StreamKind kind, PeerLink peer, PeerContext
         }
         catch (OperationCanceledException)
         {
+            peer.NoteError("i/o timeout");
             return PeerStreamEnd.Failed;
         }
         catch (Exception error)
@@ -130,6 +131,7 @@ internal sealed class IncomingStream(StreamKind kind, PeerLink peer, PeerContext
             var end = EndOf(error);
             if (!_stop.IsCancellationRequested)
             {
+                peer.NoteError(error.Message);
                 peer.OnInactive(KindName, url.Text, error.Message, isBroken: end == PeerStreamEnd.Broken);
             }
 
@@ -240,6 +242,11 @@ internal sealed class IncomingStream(StreamKind kind, PeerLink peer, PeerContext
         }
 
         var text = Encoding.UTF8.GetString(buffer.Bytes).TrimEnd('\n');
+
+        // Other answers may come from any server at that address.
+        peer.NoteError(head.Header(PeerHeaders.ClusterId) is { Length: > 0 }
+            ? $"status {head.Status}: {text}"
+            : $"status {head.Status}");
         if (head.Status == 410)
         {
             return PeerStreamEnd.Removed;

@@ -58,6 +58,7 @@ internal sealed class MemberBoot
         var formation = _options.Formation ?? NewFormation();
         Invariant.Check(formation.Members.Any(one => one.Id == formation.Self), $"the cluster lacks this member");
         var metadata = new WalMetadata(formation.Self, formation.ClusterId);
+        _report.LogIdentity(metadata, commit: null);
         var backend = _database.Open();
         WriteAheadLog? log = null;
         try
@@ -154,6 +155,7 @@ internal sealed class MemberBoot
             ? StandInDatabase.Create(_options, _layout, stored.Database, history.View, stored.Applied, _lifetime.Fail)
             : _database.Open(snapshots, snapshot);
         var (parts, log) = OpenState(backend, stored, plan, snapshots);
+        _report.LogIdentity(stored.Metadata, plan.State.Commit);
         VoterCheck.Report(_options.Log, history.View, history.Findings);
         CompareInitialCluster(stored.Self, stored.Committed, stored.Content);
         return new BootResult(

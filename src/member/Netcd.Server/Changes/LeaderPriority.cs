@@ -5,6 +5,7 @@ using Netcd.Server.Loops;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
 using Netcd.Server.Shared;
+using Netcd.Server.States;
 
 namespace Netcd.Server.Changes;
 
@@ -29,9 +30,13 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
     /// <summary>The time between two looks; zero if there is nothing to do.</summary>
     internal TimeSpan Interval => core.Options.LeaderPriority == 0 ? TimeSpan.Zero : core.Options.ElectionTimeout;
 
-    internal LeaderStanding Standing => core.State.IsQuarantined
-        ? new(int.MinValue, Declines: true, IsQuarantined: true)
-        : new(core.Options.LeaderPriority, Declines: _isRetired || RestsForDisk || !ReachesAllVoters);
+    internal LeaderStanding Standing => core.State.Current switch
+    {
+        MemberState.EnteringQuarantine or MemberState.Quarantined =>
+            new(int.MinValue, Declines: true, IsQuarantined: true),
+        MemberState.Abstaining => new(core.Options.LeaderPriority, Declines: true, Abstains: true),
+        _ => new(core.Options.LeaderPriority, Declines: _isRetired || RestsForDisk || !ReachesAllVoters),
+    };
 
     // A member that has given up the lead because of its disk leaves it to others for so many election timeouts, and
     // for twice as many after each further time.

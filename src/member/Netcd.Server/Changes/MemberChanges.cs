@@ -18,13 +18,16 @@ public sealed class MemberChanges
     private readonly ChangeAttempts _attempts;
     private readonly LearnerChanges _learners;
     private readonly LeaderLookup _leaders;
+    private readonly PeerPrograms _peers;
     private readonly Func<AuthState> _auth;
     private readonly ReconfigurationCheck _reconfiguration;
     private Func<string?, CancellationToken, Task<Refusal>>? _promotionJudge;
 
     internal MemberChanges(
-        MemberCore core, RequestIntake intake, LearnerChanges learners, LeaderLookup leaders, Func<AuthState> auth)
+        MemberCore core, RequestIntake intake, LearnerChanges learners, LeaderLookup leaders, PeerPrograms peers,
+        Func<AuthState> auth)
     {
+        _peers = peers;
         _core = core;
         _intake = intake;
         _attempts = new ChangeAttempts(core, intake);
@@ -45,10 +48,13 @@ public sealed class MemberChanges
     {
         var urls = ClusterIdentity.Sorted(peerUrls);
         var member = new ClusterMember(NewMemberId(urls), string.Empty, urls, [], isLearner);
-        if (_core.Options.StrictReconfigCheck
-            && _reconfiguration.MayAdd(MembersOf(basis), isLearner) is not Refusal.None and var refusal)
+        if (_core.Options.StrictReconfigCheck)
         {
-            return Reject("add", refusal);
+            var unfit = await FindUnfitAsync(basis, removed: null);
+            if (_reconfiguration.MayAdd(MembersOf(basis), isLearner, unfit) is not Refusal.None and var refusal)
+            {
+                return Reject("add", refusal);
+            }
         }
 
         var adding = isLearner
@@ -74,12 +80,16 @@ public sealed class MemberChanges
             return MemberChange.Refused(Refusal.MemberNotEnoughStarted);
         }
 
-        var refusal = _core.Options.StrictReconfigCheck
-            ? _reconfiguration.MayRemove(MembersOf(basis), id)
-            : Refusal.None;
-        return refusal != Refusal.None
-            ? Reject("remove", refusal)
-            : await _attempts.ProposeAsync(ConfChangeType.RemoveNode, id, [], basis, cancellation);
+        if (_core.Options.StrictReconfigCheck)
+        {
+            var unfit = await FindUnfitAsync(basis, removed: id);
+            if (_reconfiguration.MayRemove(MembersOf(basis), id, unfit) is not Refusal.None and var refusal)
+            {
+                return Reject("remove", refusal);
+            }
+        }
+
+        return await _attempts.ProposeAsync(ConfChangeType.RemoveNode, id, [], basis, cancellation);
     });
 
     public Task<MemberChange> UpdateAsync(
@@ -140,6 +150,31 @@ public sealed class MemberChanges
         }
 
         return await PromoteAsync(id, token, cancellation);
+    }
+
+    // etcd counts every connected member, because one that cannot take part has exited. Ours may still be connected.
+    private async Task<MemberId[]> FindUnfitAsync(ConfState basis, MemberId? removed)
+    {
+        if (_core.Options is not { Transport: { } transport, PeerClient: not null })
+        {
+            return [];
+        }
+
+        var asked = _core.Cluster.Members
+            .Where(member => basis.Voters.Contains(member.Id) && transport.ActiveSince(member.Id) is not null).ToList();
+        var standings = await Task.WhenAll(asked.Select(_peers.StandingAsync));
+        var voters = asked.Select((member, i) => (member.Id, Standing: standings[i])).ToList();
+
+        // A member in quarantine stores the log, so it counts for the changes that its repair may need. It cannot stand
+        // in for a member that has the data.
+        var losesCopy = removed is not null
+            && !voters.Exists(voter => voter.Id == removed && voter.Standing is { IsQuarantined: true });
+        return
+        [
+            .. from voter in voters
+               where voter.Standing is not { } known || known.Abstains || (known.IsQuarantined && losesCopy)
+               select voter.Id,
+        ];
     }
 
     // Raft decides who votes. A learner may not be listed as one after an update through etcd.

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Server.Shared;
 
@@ -18,10 +20,16 @@ internal sealed class RemovalClaim(MemberCore core, Leaving leaving, Func<Task<R
     private const int ReadElectionTimeouts = 4;
 
     private readonly long _started = core.Options.Time.GetTimestamp();
+    private readonly ConcurrentDictionary<MemberId, bool> _claimants = [];
 
-    internal void Check()
+    // Those that refuse this member confirm no read of its.
+    private bool MayHaveQuorum => core.Cluster.Configuration.Voters is var voters
+        && voters.Count(voter => !_claimants.ContainsKey(voter)) > voters.Count / 2;
+
+    internal void Check(MemberId claimant)
     {
-        if (core.Cluster.IsRemoved(core.Id)
+        _claimants[claimant] = true;
+        if (core.Cluster.IsRemoved(core.Id) || !MayHaveQuorum
             || core.Options.Time.GetElapsedTime(_started) < core.Options.ElectionTimeout * SettledElectionTimeouts)
         {
             Leave();

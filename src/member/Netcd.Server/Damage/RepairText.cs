@@ -21,6 +21,7 @@ public static class RepairText
         // A file that cannot be read may be sound.
         null or IOException => false,
         CorruptionException or MemberStartException { NeedsDatabase: true } => true,
+        MemberStartException { IsLogBehind: true } => true,
         _ => NeedsSalvage(failure.InnerException),
     };
 

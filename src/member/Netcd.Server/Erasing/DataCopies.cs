@@ -76,7 +76,7 @@ internal sealed class DataCopies(IDisk disk, DataLayout layout, string? marks)
         name is "lost+found" || name.EndsWith(".log", StringComparison.Ordinal)
         || name.EndsWith(".log.gz", StringComparison.Ordinal)
         || (folder == layout.Root && name is "fixtures" or "config" or "name" or "tombstone")
-        || (folder == layout.Member && (name is "damage" or "lost-entries" or "recovered"
+        || (folder == layout.Member && (name is "damage" or "lost-entries" or "recovered" or "last-error"
             || name.Split('-')[0] is "index" or "refused"))
         || (folder == layout.Wal && (name is "0.tmp" or "1.tmp" || name.EndsWith(".wal", StringComparison.Ordinal)))
         || (folder == layout.Snapshots && (name.Split('.') is ["db"] or ["db", "tmp", ..] or [_, "snap"]

@@ -13,7 +13,10 @@ internal sealed class ReconfigurationCheck(PeerHealth peers, TimeProvider time)
     // A peer counts as healthy once it has been heard from for this long.
     private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(5);
 
-    internal Refusal MayAdd(IReadOnlyList<ClusterMember> members, bool isLearner)
+    /// <param name="members">The members before the change.</param>
+    /// <param name="isLearner">Whether the new one is a learner.</param>
+    /// <param name="unfit">Members that do not count as healthy, even if they are connected.</param>
+    internal Refusal MayAdd(IReadOnlyList<ClusterMember> members, bool isLearner, params IEnumerable<MemberId> unfit)
     {
         var (voters, started) = CountVoters(members, except: MemberId.None);
         if (!isLearner && !IsReadyToAdd(voters + 1, started))
@@ -22,7 +25,7 @@ internal sealed class ReconfigurationCheck(PeerHealth peers, TimeProvider time)
         }
 
         // The new member does not exist yet, so it counts as down. A cluster of one member may always grow.
-        return voters == 1 || CountHealthy(members) >= QuorumOf(voters + 1) ? Refusal.None : Refusal.Unhealthy;
+        return voters == 1 || CountHealthy(members, unfit) >= QuorumOf(voters + 1) ? Refusal.None : Refusal.Unhealthy;
     }
 
     internal Refusal MayPromote(IReadOnlyList<ClusterMember> members)
@@ -31,7 +34,10 @@ internal sealed class ReconfigurationCheck(PeerHealth peers, TimeProvider time)
         return started + 1 >= QuorumOf(voters + 1) ? Refusal.None : Refusal.MemberNotEnoughStarted;
     }
 
-    internal Refusal MayRemove(IReadOnlyList<ClusterMember> members, MemberId id)
+    /// <param name="members">The members before the change.</param>
+    /// <param name="id">The one to remove.</param>
+    /// <param name="unfit">Members that do not count as healthy, even if they are connected.</param>
+    internal Refusal MayRemove(IReadOnlyList<ClusterMember> members, MemberId id, params IEnumerable<MemberId> unfit)
     {
         if (members.Any(member => member.Id == id && member.IsLearner))
         {
@@ -51,7 +57,8 @@ internal sealed class ReconfigurationCheck(PeerHealth peers, TimeProvider time)
         }
 
         var voters = members.Count(member => !member.IsLearner);
-        return CountHealthy(members) - 1 >= 1 + ((voters - 1) / 2) ? Refusal.None : Refusal.Unhealthy;
+        var others = CountHealthy(members, unfit.Except([id])) - 1;
+        return others >= 1 + ((voters - 1) / 2) ? Refusal.None : Refusal.Unhealthy;
     }
 
     /// <summary>Returns etcd's message about a refused change.</summary>
@@ -88,9 +95,9 @@ internal sealed class ReconfigurationCheck(PeerHealth peers, TimeProvider time)
         return (voters, started);
     }
 
-    private int CountHealthy(IReadOnlyList<ClusterMember> members)
+    private int CountHealthy(IReadOnlyList<ClusterMember> members, IEnumerable<MemberId> unfit)
     {
         var since = time.GetTimestamp() - (long)(HealthInterval.TotalSeconds * time.TimestampFrequency);
-        return peers.CountSince([.. members.Where(member => !member.IsLearner)], since);
+        return peers.CountSince([.. members.Where(member => !member.IsLearner && !unfit.Contains(member.Id))], since);
     }
 }

@@ -32,13 +32,14 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
 
     /// <summary>Touches no file.</summary>
     /// <exception cref="CorruptionException">Entries are lost, and no other member can have them.</exception>
+    /// <exception cref="MemberStartException">The same, and only the database shows it.</exception>
     internal static LogLoss Judge(MemberOptions options, StoredMember stored)
     {
         var (content, database) = (stored.Content, stored.Database);
         var loss = new LogLoss(options, content);
 
-        // With these flags the operator has accepted the loss.
-        if (options.ForceNewCluster || options.Disk is UnsyncedDisk)
+        // With this flag the operator has accepted the loss.
+        if (options.ForceNewCluster)
         {
             return loss;
         }
@@ -52,9 +53,22 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
             voters.UnionWith(MembershipStore.Read(database).Members.Where(one => !one.IsLearner).Select(one => one.Id));
         }
 
-        if (voters.SetEquals([stored.Self]))
+        var (isAlone, isAccepted) = (voters.SetEquals([stored.Self]), options.Disk is UnsyncedDisk);
+        var gap = $"the log ends at entry {last}, but the database has applied entry {database.ConsistentIndex}";
+        if (isAlone && !isAccepted && content.Damage is { } fatal)
         {
-            return content.Damage is { } fatal ? throw fatal.ToException() : loss;
+            throw fatal.ToException();
+        }
+
+        // It would skip every new write up to the database's entry.
+        if (isAlone && isBehind)
+        {
+            throw new MemberStartException($"{gap}, and no other voter has the rest") { IsLogBehind = true };
+        }
+
+        if (isAlone || isAccepted)
+        {
+            return loss;
         }
 
         loss._mark = stored.Loss;
@@ -69,8 +83,7 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
         if (isBehind && (loss._mark is null || loss._mark.Entries.Index < database.ConsistentIndex))
         {
             loss._mark = new LossMark(database.ConsistentTerm, LostEntries.Unknown).With(loss._mark);
-            loss._reason =
-                $"the log ends at entry {last}, but the database has applied entry {database.ConsistentIndex}";
+            loss._reason = gap;
         }
 
         return loss;

@@ -1,4 +1,6 @@
+using Netcd.Base;
 using Netcd.Raft;
+using Netcd.Server.Boot;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Opening;
@@ -38,8 +40,29 @@ internal sealed class StartReport(MemberOptions options)
     internal void EndPhase(string name)
     {
         var now = options.Time.GetTimestamp();
+
+        // A start that ends in quarantine reads the log twice.
+        _phases.RemoveAll(phase => phase.Key == $"{name}-took");
         _phases.Add(new($"{name}-took", options.Time.GetElapsedTime(_phaseBegan, now)));
         _phaseBegan = now;
+    }
+
+    /// <summary>Writes etcd's line, from which operators' scripts read the IDs.</summary>
+    /// <param name="ids">Of the member and its cluster.</param>
+    /// <param name="commit">The commit index of a restart; null for the first start.</param>
+    internal void LogIdentity(WalMetadata ids, LogIndex? commit)
+    {
+        KeyValuePair<string, object?> cluster = new("cluster-id", $"{ids.ClusterId:x}");
+        KeyValuePair<string, object?> member = new("local-member-id", ids.MemberId);
+        if (commit is { } index)
+        {
+            var message = options.ForceNewCluster ? "forcing restart member" : "restarting local member";
+            options.Log?.Log(RaftLogLevel.Information, message, cluster, member, new("commit-index", index.Value));
+        }
+        else
+        {
+            options.Log?.Log(RaftLogLevel.Information, "starting local member", member, cluster);
+        }
     }
 
     internal void Log(long databaseBytes, long keys) => options.Log?.Log(

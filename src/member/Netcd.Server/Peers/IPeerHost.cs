@@ -44,7 +44,7 @@ public interface IPeerHost
     /// Reports that, according to a peer, this member was removed from the cluster (410, or 403 on the pipeline). The
     /// member then ends, unless a quorum shows that the peer is wrong.
     /// </summary>
-    void ReportRemovedFromCluster();
+    void ReportRemovedFromCluster(MemberId by);
 
     /// <summary>
     /// Opens the file for the database of an incoming snapshot. Blocks on the disk. Throws <see cref="IOException"/> if

@@ -78,7 +78,7 @@ internal sealed class PeerEntrance(MemberCore core, PeerIntake intake, RemovalCl
     public void ReportDisconnected(MemberId id) =>
         core.Raft.Post(RaftInput.Disconnected(id));
 
-    public void ReportRemovedFromCluster() => claim.Check();
+    public void ReportRemovedFromCluster(MemberId by) => claim.Check(by);
 
     public IncomingSnapshot OpenIncomingSnapshot(LogIndex index) => _received.Open(index);
 }

@@ -73,7 +73,10 @@ public sealed class MemberStateKeeper
     public bool IsClosingDatabase => _database == DatabaseState.Closing;
 
     /// <summary>Whether it has caught up since its start, and has not withdrawn since.</summary>
-    public bool IsServing => _phase == Phase.Serving && !IsQuarantined && Failure is null;
+    public bool IsServing => _phase == Phase.Serving && MayServe;
+
+    /// <summary>Whether it serves, or will once it has caught up.</summary>
+    public bool MayServe => _phase < Phase.Removed && !IsQuarantined && Failure is null;
 
     /// <summary>Completes when it begins to serve. Fails or is canceled if it ends before that.</summary>
     public Task Ready => _ready.Task;
@@ -105,6 +108,9 @@ public sealed class MemberStateKeeper
     /// <summary>Whether it goes on with damaged records, because nobody could repair its database.</summary>
     internal bool ToleratesDamage => !IsQuarantined && IsOnlyVoter;
 
+    /// <summary>Call it before the ports close, which would otherwise wait for those clients.</summary>
+    public void TurnAwayWaitingClients() => _admission.TrySetResult(false);
+
     /// <summary>The start has read the log, and has changed no file yet.</summary>
     internal void NoteLog(bool isOnlyVoter, bool lacksEntries) =>
         (_isOnlyVoterAtStart, _lacksEntries) = (isOnlyVoter, lacksEntries);
@@ -117,7 +123,7 @@ public sealed class MemberStateKeeper
     {
         Invariant.Check(_phase == Phase.Opening, $"a running member gives up its database");
         _database = DatabaseState.Quarantined;
-        _admission.TrySetResult(false);
+        TurnAwayWaitingClients();
     }
 
     /// <summary>The member's parts exist.</summary>
@@ -189,7 +195,7 @@ public sealed class MemberStateKeeper
     internal void Stop()
     {
         TryAdvance(Phase.Stopping);
-        _admission.TrySetResult(false);
+        TurnAwayWaitingClients();
         _ready.TrySetCanceled();
     }
 
@@ -199,14 +205,14 @@ public sealed class MemberStateKeeper
         if (Interlocked.CompareExchange(ref _failure, failure, null) is null && _reactions is { } reactions)
         {
             reactions.Failed(failure);
-            _admission.TrySetResult(false);
+            TurnAwayWaitingClients();
             _ready.TrySetException(failure);
         }
     }
 
     private void Withdraw()
     {
-        _admission.TrySetResult(false);
+        TurnAwayWaitingClients();
         _withdrawal.TrySetResult(true);
     }
 

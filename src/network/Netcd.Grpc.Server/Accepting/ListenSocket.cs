@@ -7,6 +7,7 @@ namespace Netcd.Grpc.Server.Accepting;
 /// <summary>Creates the listening sockets.</summary>
 internal static class ListenSocket
 {
+    private const int Backlog = 4096;
     private const int SocketLevel = 1;
     private const int ReuseAddress = 2;
     private const int ReusePort = 15;
@@ -51,6 +52,24 @@ internal static class ListenSocket
         }
 
         return socket;
+    }
+
+    /// <summary>Returns a socket like that of <see cref="Bind"/>, for which the system takes connections.</summary>
+    /// <exception cref="ListenException">The address is in use or does not belong to this machine.</exception>
+    public static Socket Listen(EndPoint endpoint, bool reusesPort, bool reusesAddress, int? unsentBytesMax)
+    {
+        var socket = Bind(endpoint, reusesPort, reusesAddress, unsentBytesMax);
+        try
+        {
+            socket.Listen(Backlog);
+            return socket;
+        }
+        catch (SocketException problem)
+        {
+            // Another socket that shares the address started to listen first.
+            socket.Dispose();
+            throw new ListenException(endpoint, problem);
+        }
     }
 
     /// <summary>Returns a socket that keeps others from an address, except those that may share it.</summary>

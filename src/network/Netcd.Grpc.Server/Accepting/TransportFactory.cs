@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Netcd.Grpc.Server.Sockets;
 
@@ -11,7 +10,6 @@ namespace Netcd.Grpc.Server.Accepting;
 internal sealed class TransportFactory(IReadOnlyList<ListenerOptions> listeners)
     : IConnectionListenerFactory, IDisposable
 {
-    private const int Backlog = 4096;
     private const int PollersMax = 8;
 
     private readonly List<SocketPoller> _pollers = [];
@@ -30,22 +28,11 @@ internal sealed class TransportFactory(IReadOnlyList<ListenerOptions> listeners)
         }
 
         var options = listeners.FirstOrDefault(listener => ReferenceEquals(listener.EndPoint, endpoint));
-        var socket = ListenSocket.Bind(
+        var socket = options?.Socket ?? ListenSocket.Listen(
             endpoint,
             listeners.Any(static listener => listener.ReusesPort),
             listeners.Any(static listener => listener.ReusesAddress),
             options?.UnsentBytesMax);
-        try
-        {
-            socket.Listen(Backlog);
-        }
-        catch (SocketException problem)
-        {
-            // Another socket that shares the address started to listen first.
-            socket.Dispose();
-            throw new ListenException(endpoint, problem);
-        }
-
         var bound = new PolledListener(socket, _pollers);
         return new(options?.Slots is { } slots ? new LimitedListener(bound, slots) : bound);
     }

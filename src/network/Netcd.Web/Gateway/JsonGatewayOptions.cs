@@ -1,3 +1,4 @@
+using Netcd.Grpc;
 using Netcd.Grpc.Server;
 
 namespace Netcd.Web.Gateway;
@@ -13,6 +14,9 @@ public sealed record JsonGatewayOptions
 
     /// <summary>Is told of the gateway's calls; null for nobody.</summary>
     public ICallObserver? Observer { get; init; }
+
+    /// <summary>Reports a handler's exception, and returns the status that a gRPC client would get.</summary>
+    public required Func<Exception, Method, Status> Fault { get; init; }
 
     /// <summary>
     /// Whether errors repeat their message in the field <c>error</c>, as up to etcd 3.5. Patroni reads only that.

@@ -112,7 +112,14 @@ internal sealed class StreamExchange(
         _observed = new ObservedCall(gateway.Options, head);
         lock (_handlerGate)
         {
-            _call = handler.Open(head, _output);
+            try
+            {
+                _call = handler.Open(head, _output);
+            }
+            catch (Exception error)
+            {
+                _output.Finish(gateway.Options.Fault(error, method));
+            }
         }
     }
 
@@ -226,24 +233,22 @@ internal sealed class StreamExchange(
         return true;
     }
 
-    private void Pass(ReadOnlyMemory<byte> message)
-    {
-        lock (_handlerGate)
-        {
-            if (!_isClosed && !_output.IsEnding)
-            {
-                _call?.OnMessage(message.Span);
-            }
-        }
-    }
+    private void Pass(ReadOnlyMemory<byte> message) => Guard(call => call.OnMessage(message.Span));
 
     private void Guard(Action<IStreamCall> action)
     {
         lock (_handlerGate)
         {
-            if (!_isClosed && !_output.IsEnding && _call is { } call)
+            try
             {
-                action(call);
+                if (!_isClosed && !_output.IsEnding && _call is { } call)
+                {
+                    action(call);
+                }
+            }
+            catch (Exception error)
+            {
+                _output.Finish(gateway.Options.Fault(error, method));
             }
         }
     }

@@ -60,14 +60,21 @@ internal static class UnaryExchange
 
         context.Response.ContentType = "application/json";
         context.Response.Headers["Grpc-Metadata-Content-Type"] = "application/grpc";
-        if (reply.Source is { Length: > WholeBytesMax } source)
+        try
         {
-            await WriteLongAsync(context, route.Response, source);
+            if (reply.Source is { Length: > WholeBytesMax } source)
+            {
+                await WriteLongAsync(context, route.Response, source);
+            }
+            else
+            {
+                await JsonGateway.ThreadFor(reply.Message.Length);
+                await WriteAsync(context, route.Response, reply);
+            }
         }
-        else
+        catch (ReplyEndedException ended) when (!context.Response.HasStarted)
         {
-            await JsonGateway.ThreadFor(reply.Message.Length);
-            await WriteAsync(context, route.Response, reply);
+            await GatewayErrors.AnswerAsync(context, ended.Status, gateway.Options);
         }
     }
 
@@ -91,8 +98,18 @@ internal static class UnaryExchange
         var metadata = new GatewayMetadata(context.Request.Headers);
         var peer = JsonGateway.PeerOf(context);
         var observed = new ObservedCall(gateway.Options, new CallHead(method, deadline, metadata, peer));
-        call.Invoke(message.Span, deadline, metadata, peer);
-        var reply = await call.Reply;
+        UnaryReply reply;
+        try
+        {
+            call.Invoke(message.Span, deadline, metadata, peer);
+            reply = await call.Reply;
+        }
+        catch (Exception error)
+        {
+            call.Expire(StreamCloseReason.Finished);
+            reply = new UnaryReply(gateway.Options.Fault(error, method));
+        }
+
         observed.End(method, peer, message.Span, reply);
         return reply;
     }

@@ -39,4 +39,7 @@ public enum ObstacleKind
 
     /// <summary>Any other refusal.</summary>
     Other,
+
+    /// <summary>The only voter's log is older than its database.</summary>
+    LogBehind,
 }

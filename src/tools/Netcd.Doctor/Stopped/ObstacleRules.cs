@@ -55,6 +55,10 @@ internal static class ObstacleRules
                 "unreadable", "A file or folder cannot be read.", "The data may be intact, so do not delete it.",
                 new("Check the owners, the modes and the disk.", $"ls -lR {CommandText.Quote(seen.DataDirectory)}"),
                 new("Try again as the user that the member runs as.", again)),
+            ObstacleKind.LogBehind => Critical(
+                "log-behind", "The log is older than the database.",
+                "netcd does not start. etcd does, but it skips new entries up to that index, so writes time out.",
+                DirectoryAdvice.Restore("Restore the database", DirectoryAdvice.DatabasePath(seen), seen)),
             ObstacleKind.MissingLog when IsEmpty(seen) => Emptied(seen, obstacle),
             ObstacleKind.MissingLog => Critical(
                 "missing-log", "The write-ahead log is missing.", NoStart,

@@ -20,9 +20,10 @@ internal static class StateRules
         }
     }
 
+    /// <summary>For the only voter this is an obstacle.</summary>
     public static IEnumerable<RuleResult> LogBehind(DirectoryObservations seen)
     {
-        if (seen is not { Started: { } state, Log.Last.Index: var last, Database.Applied.Index: var applied }
+        if (seen is not { Started: not null, Log.Last.Index: var last, Database.Applied.Index: var applied }
             || applied <= last)
         {
             yield break;
@@ -36,12 +37,7 @@ internal static class StateRules
                 Next = next,
             };
 
-        yield return state.IsOnlyVoter
-            ? Behind(
-                Severity.Critical,
-                "The member starts, but it skips new entries up to that index, so writes time out.",
-                DirectoryAdvice.Restore("Restore the database", DirectoryAdvice.DatabasePath(seen), seen))
-            : seen.Members.Count == 0
+        yield return seen.Members.Count == 0
             ? Behind(
                 Severity.Critical,
                 "The log lists no members, so this one starts without knowing its cluster.",

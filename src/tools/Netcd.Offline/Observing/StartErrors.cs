@@ -36,6 +36,7 @@ internal static class StartErrors
         CorruptionException damage => PartOf(damage.Place, layout),
         UnsupportedEntryException => ObstacleKind.TooNew,
         InvariantException => Has(problem, "unknown entry type") ? ObstacleKind.TooNew : ObstacleKind.Other,
+        MemberStartException { IsLogBehind: true } => ObstacleKind.LogBehind,
         MemberStartException when Has(problem, " has no log, but ") => ObstacleKind.MissingLog,
         MemberStartException => Refusals.FirstOrDefault(
             refusal => problem.Message.StartsWith(refusal.Start, StringComparison.Ordinal),

@@ -38,8 +38,9 @@ internal sealed class FormerMajorityCheck(World world, SimDisk recovered)
         if (serving.Find(run => run.Host is var (_, since) && run.Process.Time.GetElapsedTime(since) > timeout * 5) is { Host: var (peer, _) } told)
         {
             // Each member of the recovered cluster says so, the second while the first claim is being checked.
-            told.Process.Post("main", peer.ReportRemovedFromCluster);
-            told.Process.Post("main", peer.ReportRemovedFromCluster);
+            var claimant = told.Member.Core.Cluster.Configuration.Voters.Count > 2 && mark.Self != told.Member.Id ? mark.Self : new Base.MemberId(1);
+            told.Process.Post("main", () => peer.ReportRemovedFromCluster(claimant));
+            told.Process.Post("main", () => peer.ReportRemovedFromCluster(new Base.MemberId(2)));
             await world.DelayAsync(TimeSpan.FromSeconds(1.5));
             world.Tally.Add("false claims of a removal");
         }

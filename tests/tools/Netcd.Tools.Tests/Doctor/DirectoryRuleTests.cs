@@ -37,7 +37,7 @@ public sealed class DirectoryRuleTests
         ["follower's old log"] = Healthy with { Database = new(new LogPosition(20, 0), null) },
         ["only voter's old log"] = Healthy with
         {
-            Database = new(new LogPosition(20, 0), null), Started = State with { IsOnlyVoter = true },
+            Database = new(new LogPosition(20, 0), null), Started = null, Obstacles = [new(ObstacleKind.LogBehind, "the log ends at entry 12")],
         },
         ["emptied log"] = Healthy with { Log = new("a1", "c0", new(0, 0), new(0, 0)), Members = [] },
         ["no database"] = Healthy with { Database = null, DatabaseProblems = null },
@@ -60,7 +60,7 @@ public sealed class DirectoryRuleTests
     [InlineData("free pages",           Severity.Warning,  "fragmentation takeover-yes")]
     [InlineData("half in use",          Severity.Note,     "takeover-yes")]
     [InlineData("follower's old log",   Severity.Warning,  "log-behind takeover-yes")]
-    [InlineData("only voter's old log", Severity.Critical, "log-behind takeover-unsafe")]
+    [InlineData("only voter's old log", Severity.Critical, "log-behind takeover-no")]
     [InlineData("emptied log",          Severity.Critical, "log-behind takeover-unsafe")]
     [InlineData("no database",          Severity.Warning,  "rebuilt-database takeover-yes")]
     [InlineData("lost entries",         Severity.Warning,  "lost-entries takeover-yes")]

@@ -28,6 +28,8 @@ internal sealed class MemberProxy(IMember member) : IMember
 
     public Server.States.MemberStateKeeper State => member.State;
 
+    public Server.States.FreeSpace FreeSpace => member.FreeSpace;
+
     public bool? Capable { get; set; }
 
     public bool? Learner { get; set; }

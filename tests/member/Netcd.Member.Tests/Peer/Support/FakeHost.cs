@@ -68,7 +68,7 @@ internal sealed class FakeHost(ulong id, ulong clusterId, IReadOnlyList<string> 
 
     public void ReportDisconnected(MemberId id) => Disconnected.Writer.TryWrite(id);
 
-    public void ReportRemovedFromCluster() => RemovalClaims.Writer.TryWrite(true);
+    public void ReportRemovedFromCluster(MemberId by) => RemovalClaims.Writer.TryWrite(true);
 
     public IncomingSnapshot OpenIncomingSnapshot(LogIndex index) => DiskError is { } error
         ? throw new IOException(error)

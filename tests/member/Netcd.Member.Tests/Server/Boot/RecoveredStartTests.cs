@@ -55,10 +55,25 @@ public sealed class RecoveredStartTests
         var member = cluster[cluster.Follower];
         cluster.Network.Filter = _ => !isCutOff;
 
-        cluster.HostOf(member).ReportRemovedFromCluster();
+        cluster.HostOf(member).ReportRemovedFromCluster(cluster[cluster.Leader].Member.Id);
         cluster.Pass(TimeSpan.FromSeconds(10));
 
         Assert.Equal(leaves, hasLeft);
+    }
+
+    [Fact]
+    public void A_member_withdraws_at_once_if_no_quorum_is_left_to_ask()
+    {
+        using var cluster = TestCluster.Found(3);
+        cluster.Pass(TimeSpan.FromSeconds(60));
+        var member = cluster[cluster.Follower];
+        cluster.Network.Filter = _ => false;
+        var others = member.Member.Members.Select(one => one.Id).Except([member.Member.Id]).ToList();
+
+        cluster.HostOf(member).ReportRemovedFromCluster(others[0]);
+        Assert.Equal(States.MemberState.Serving, member.Member.State.Current);
+        cluster.HostOf(member).ReportRemovedFromCluster(others[1]);
+        Assert.Equal(States.MemberState.Removed, member.Member.State.Current);
     }
 
     private static RecoveryMark Read(string text)
