@@ -42,11 +42,12 @@ spec:
     - --watch-progress-notify-interval=5s
     ports:
     - {name: probe-port, containerPort: 2381}
+    # Unlike kubeadm's probe, this one ends no repair, and leaves a day to load a large database.
     startupProbe:
-      httpGet: {host: 127.0.0.1, port: probe-port, path: /readyz}
+      httpGet: {host: 127.0.0.1, port: probe-port, path: /livez}
       initialDelaySeconds: 10
       timeoutSeconds: 15
-      failureThreshold: 24
+      failureThreshold: 8640
     livenessProbe:
       httpGet: {host: 127.0.0.1, port: probe-port, path: /livez}
       initialDelaySeconds: 10

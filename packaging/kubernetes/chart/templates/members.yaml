@@ -131,12 +131,12 @@ spec:
         - {name: client, containerPort: 2379}
         - {name: peer, containerPort: 2380}
         - {name: metrics, containerPort: 2381}
-        # A member has 15 minutes to restore or load a large database.
+        # A member has a day to restore or load a large database, because a restart would only begin that again.
         startupProbe:
           httpGet: {path: /livez, port: metrics}
           periodSeconds: 2
           timeoutSeconds: 10
-          failureThreshold: 450
+          failureThreshold: 43200
         livenessProbe:
           httpGet: {path: /livez, port: metrics}
           timeoutSeconds: 15

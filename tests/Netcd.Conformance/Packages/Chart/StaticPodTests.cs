@@ -31,7 +31,7 @@ public sealed class StaticPodTests(BuiltImages images, ImagePlane plane)
     }
 
     [KubernetesFact]
-    public async Task Manifest_differs_from_kubeadms_only_in_the_image()
+    public async Task Manifest_differs_from_kubeadms_only_in_the_image_and_a_patient_startup_probe()
     {
         await plane.StartAsync(images);
         var ours = await ValidateAsync((await File.ReadAllTextAsync(plane.PathOf("static-pod.yaml")))
@@ -40,6 +40,8 @@ public sealed class StaticPodTests(BuiltImages images, ImagePlane plane)
         var kubeadms = await ValidateAsync(
             plane.WithUsualDataDirectory(await File.ReadAllTextAsync(plane.PathOf("etc/kubernetes/manifests/etcd.yaml"))));
         kubeadms["spec"]!["containers"]![0]!["image"] = $"localhost/netcd:{BuiltImages.Tag}";
+        var probe = kubeadms["spec"]!["containers"]![0]!["startupProbe"]!;
+        (probe["httpGet"]!["path"], probe["failureThreshold"]) = ("/livez", 8640);
         Assert.Equal($"{kubeadms}", $"{ours}");
     }
 
