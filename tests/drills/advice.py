@@ -79,7 +79,7 @@ class Follower:
         machine = checkup.machine if "etcdctl " in line else next(iter(named), checkup.machine)
         fills = {"DIR": (machine or checkup.machines[0]).data} | checkup.fills
         line = re.sub(PLACEHOLDER, lambda word: str(fills[word[0]]), line)
-        if line == "systemctl restart etcd":
+        if line == "systemctl restart --no-block etcd":
             for one in named or [one for one in checkup.machines if not one.runs]:
                 one.stop()
                 one.start()

@@ -85,25 +85,24 @@ internal sealed class DaemonMember : IAsyncDisposable
         var tokens = AuthSettings.Tokens(options, logger);
         StartLine.Write(options, provider);
         StartWarnings.Write(options, logger);
-        ListenAddress.CheckFree(
-            options.ReusesPort, options.ListenPeerUrls, options.ListenClientUrls, options.ListenClientHttpUrls,
-            options.ListenMetricsUrls);
-        StartChecks.Retention(options);
-        var peers = HostSettings.Peers(
-            options,
-            TlsSettings.PeerClient(options, logger),
-            LocalAddress.Of(options, logger),
-            loggers.CreateLogger("Netcd.Peer.Rafthttp"));
-
-        // The members of a cluster usually have the same limit on files.
-        var transport = new PeerTransport(peers with { HasFewConnections = !HasPlentyOfFiles(owner) });
-        var expiry = new ExpiryWatch([clientTls?.Files, peerTls?.Files, peers.Tls?.Files], TimeProvider.System, logger);
         var clients = new ClientPorts(options, logger);
-        var host = new DaemonMember(options, transport, expiry, clients, logger, owner);
+        DaemonMember? host = null;
         try
         {
-            await host.ServePeersAsync(peerTls);
             clients.Listen();
+            StartChecks.Retention(options);
+            var peers = HostSettings.Peers(
+                options,
+                TlsSettings.PeerClient(options, logger),
+                LocalAddress.Of(options, logger),
+                loggers.CreateLogger("Netcd.Peer.Rafthttp"));
+
+            // The members of a cluster usually have the same limit on files.
+            var transport = new PeerTransport(peers with { HasFewConnections = !HasPlentyOfFiles(owner) });
+            var expiry = new ExpiryWatch(
+                [clientTls?.Files, peerTls?.Files, peers.Tls?.Files], TimeProvider.System, logger);
+            host = new DaemonMember(options, transport, expiry, clients, logger, owner);
+            await host.ServePeersAsync(peerTls);
             if (owner.IsReopening)
             {
                 await host.ServeMetricsAsync(clientTls);
@@ -131,26 +130,25 @@ internal sealed class DaemonMember : IAsyncDisposable
         }
         catch
         {
-            await host.DisposeAsync();
+            await (host?.DisposeAsync() ?? ValueTask.CompletedTask);
+            clients.Dispose();
             throw;
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        // It has handed over already, and no open call can finish.
-        if (_member?.State.IsClosingDatabase == true)
+        // Do this first, so that the new leader handles the requests that arrive from now on, and nobody has to wait
+        // for an election. A member that enters a quarantine has done it already.
+        if (_member is { State.IsClosingDatabase: false })
         {
-            await CloseAsync(new CancellationToken(canceled: true));
-            return;
+            await _member.HandOverAsync(CancellationToken.None);
         }
 
-        // Do this first, so that the new leader handles the requests that arrive from now on, and nobody has to wait
-        // for an election.
-        await (_member?.HandOverAsync(CancellationToken.None) ?? Task.CompletedTask);
-
         // As in etcd, open calls may go on for as long as a request waits for its result.
-        using var drain = new CancellationTokenSource(MemberOptions.RequestTimeoutFor(_options.ElectionTimeout));
+        using var drain = new CancellationTokenSource(_member is { State.MayFinishCalls: true }
+            ? MemberOptions.RequestTimeoutFor(_options.ElectionTimeout)
+            : TimeSpan.Zero);
         await CloseAsync(drain.Token);
     }
 
@@ -161,14 +159,14 @@ internal sealed class DaemonMember : IAsyncDisposable
     public async Task CloseAsync(CancellationToken drain)
     {
         _member?.State.TurnAwayWaitingClients();
+        await _clients.StopAsync(drain);
+        _clients.Dispose();
         if (_metricsHost is not null)
         {
             await _metricsHost.StopAsync(drain);
             await _metricsHost.DisposeAsync();
         }
 
-        await _clients.StopAsync(drain);
-        _clients.Dispose();
         _tracing?.Dispose();
         _expiry.Dispose();
         _keyLimits?.Dispose();

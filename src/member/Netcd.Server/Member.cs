@@ -364,7 +364,7 @@ public sealed class Member : IMember, IDisposable
     /// <inheritdoc cref="LeaderTransfer.HandOverAsync"/>
     public Task HandOverAsync(CancellationToken cancellation)
     {
-        _upkeep.Priority.Retire();
+        State.BeginLeaving();
         return new LeaderTransfer(_core).HandOverAsync(cancellation);
     }
 

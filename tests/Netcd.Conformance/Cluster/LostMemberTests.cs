@@ -38,6 +38,8 @@ public sealed class LostMemberTests
             Assert.True(File.Exists($"{lost.DataDirectory}/member/lost-entries"));
         }
 
+        var doctor = await ProcessRunner.RunAsync(Programs.NetcdUtl, ["doctor", $"--data-dir={lost.DataDirectory}"]);
+        Assert.Matches("(?s)CRITICAL.*is outdated.*etcdctl member replace [0-9a-f]+.*cannot take this directory over", doctor.Output);
         await leader.Client.PutAsync("without", "it");
         await cluster.MoveLeaderAsync(next);
         await lost.StartAsync();

@@ -68,7 +68,7 @@ internal sealed class Onlooker(StateStage stage, string line)
     private static string StandingOf(HttpResponseMessage response, string text) => ((int)response.StatusCode, text.Split(' ')[^1]) switch
     {
         (404, _) or (200, "ready" or "declines") => "counts",
-        (200, "abstaining") => "abstains",
+        (200, "unfit") => "unfit",
         (200, "quarantined") => "no copy",
         var (status, _) => $"{status}",
     };

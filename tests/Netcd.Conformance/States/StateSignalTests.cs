@@ -53,6 +53,8 @@ public sealed partial class StateSignalTests
         await member.Server.WaitForLogAsync("now serving peer/client/metrics", Limit);
         using var first = member.NewClient(Limit);
         var (call, page) = (first.StatusAsync(), Onlooker.GetAsync($"{member.ClientUrl}/v3/kv/range"));
+        using var silent = new System.Net.Sockets.TcpClient();
+        await silent.ConnectAsync("127.0.0.1", new Uri(member.ClientUrl).Port);
         await Task.Delay(500);
 
         // Open calls may take 105 s with this election timeout.
@@ -94,6 +96,9 @@ public sealed partial class StateSignalTests
 
         // A member counts as healthy when it has been connected for five seconds.
         await Task.Delay(TimeSpan.FromSeconds(6));
+        var doctor = await ProcessRunner.RunAsync(Programs.NetcdCtl, [$"--endpoints={victim.ClientUrl}", "doctor"]);
+        Assert.Contains("is in quarantine", doctor.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("not the client port", doctor.Output, StringComparison.Ordinal);
         Assert.Contains("unhealthy cluster", (await cluster.Ctl(asked).RunAsync("member", "remove", ids[1])).Error, StringComparison.Ordinal);
         await EtcdCluster.UntilAsync("it cannot be removed", async () => (await cluster.Ctl(asked).RunAsync("member", "remove", ids[2])).ExitCode == 0);
 
@@ -104,25 +109,39 @@ public sealed partial class StateSignalTests
     [Theory]
     [InlineData(ServerKind.Netcd)]
     [InlineData(ServerKind.Go)]
-    public async Task A_removed_member_is_not_active_and_logs_nothing_fatal_at_its_next_start(ServerKind kind)
+    public async Task A_restart_logs_the_ids_and_a_removed_member_is_not_active(ServerKind kind)
     {
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3));
         var (asked, removed) = (cluster.Members[0], cluster.Members[2]);
         var header = (await removed.Client.StatusAsync()).Header;
+        await removed.ReplaceAsync(kind);
+        Assert.Matches(
+            $"\"msg\":\"restarting local member\",\"cluster-id\":\"{header.ClusterId:x}\",\"local-member-id\":\"{header.MemberId:x}\",\"commit-index\":[1-9]",
+            removed.Server.Log);
+
         await cluster.MoveLeaderAsync(asked);
         await EtcdCluster.UntilAsync(
             "the removal is refused", async () => (await cluster.Ctl(asked).RunAsync("member", "remove", $"{header.MemberId:x}")).ExitCode == 0);
-        await removed.Server.WaitForExitAsync();
+
+        var series = $"etcd_network_active_peers{{Local=\"{(await asked.Client.StatusAsync()).Header.MemberId:x}\",Remote=\"{header.MemberId:x}\"}} 0\n";
+        await EtcdCluster.UntilAsync("it stays active", async () =>
+            (await Onlooker.GetAsync($"{asked.ClientUrl}/metrics", read: static (_, text) => text)).Contains(series, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_member_that_was_removed_while_it_was_down_logs_nothing_fatal()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
+        var removed = cluster.Members[2];
+        var id = (await removed.Client.StatusAsync()).Header.MemberId;
+        await removed.StopAsync();
+        await EtcdCluster.UntilAsync("the removal is refused", async () => (await cluster.Ctl().RunAsync("member", "remove", $"{id:x}")).ExitCode == 0);
 
         removed.Launch();
 
         Assert.Equal(0, await removed.Server.WaitForExitAsync());
+        Assert.Contains("permanently removed", removed.Server.Log, StringComparison.Ordinal);
         Assert.DoesNotContain("\"fatal\"", removed.Server.Log, StringComparison.Ordinal);
-        Assert.Matches(
-            $"\"msg\":\"restarting local member\",\"cluster-id\":\"{header.ClusterId:x}\",\"local-member-id\":\"{header.MemberId:x}\",\"commit-index\":[1-9]",
-            removed.Server.Log);
-        var page = await Onlooker.GetAsync($"{asked.ClientUrl}/metrics", read: static (_, text) => text);
-        Assert.Matches($"etcd_network_active_peers{{Local=\"\\w+\",Remote=\"{header.MemberId:x}\"}} 0", page);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using System.Net.Sockets;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Durability;
@@ -14,6 +15,7 @@ internal sealed class StateStage : IAsyncDisposable
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     private readonly EtcdCluster _cluster;
+    private readonly Socket _openCall = new(SocketType.Stream, ProtocolType.Tcp);
     private Process? _locker;
 
     private StateStage(EtcdCluster cluster)
@@ -34,10 +36,11 @@ internal sealed class StateStage : IAsyncDisposable
     public static async Task<StateStage> StartAsync(string state, ServerKind kind)
     {
         // A hand-over to members that hang takes an election timeout. Without data, an election by chance would be a cure.
+        // A stop waits two election timeouts longer for open calls.
         string[] flags = state switch
         {
             "entering-quarantine" => ["--election-timeout=20000"],
-            "no data" => ["--election-timeout=5000"],
+            "no data" or "stopping" => ["--election-timeout=5000"],
             _ => [],
         };
         var size = state is "serving-with-damage" or "failed" or "opening" or "refused" ? 1 : 3;
@@ -59,6 +62,7 @@ internal sealed class StateStage : IAsyncDisposable
     {
         await _cluster.DisposeAsync();
         Notifications.Dispose();
+        _openCall.Dispose();
         if (_locker is not null)
         {
             _locker.Kill(entireProcessTree: true);
@@ -159,6 +163,15 @@ internal sealed class StateStage : IAsyncDisposable
                     (await _cluster.Ctl(Others.First()).RunAsync("member", "remove", $"{id:x}")).ExitCode == 0 || !Member.IsRunning);
                 break;
             case "stopping":
+                // A request whose body never ends.
+                await _cluster.MoveLeaderAsync(Others.First());
+                await _openCall.ConnectAsync(IPAddress.Loopback, new Uri(Member.ClientUrl).Port);
+                await _openCall.SendAsync("POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n"u8.ToArray());
+                await _openCall.ReceiveAsync(new byte[100]).WaitAsync(Limit);
+                await Member.SignalAsync("TERM");
+                await EtcdCluster.UntilAsync("the client port stays open", async () => !await Onlooker.ConnectsAsync(Member.ClientUrl));
+                break;
+            case "stopped":
                 await Member.StopAsync();
                 break;
             case "failed":

@@ -44,6 +44,8 @@ internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOpe
         await side.NewClusters.FinishAsync();
         _unfinished = static () => "the start of a founder that has lost its data";
         await new WipedFoundersCheck(side.World, new Prng(side.World.Seed + 2)).RunAsync();
+        _unfinished = static () => "the exit of a voter that has lost its data";
+        await new EmptiedVoterCheck(side.World, new Prng(side.World.Seed + 3)).RunAsync();
     }
 
     private async Task UntilAsync(Func<string?> findUnfinished, Func<Task>? help = null)

@@ -196,6 +196,12 @@ public enum Plant
     /// <summary>A member without data believes the first peer that answers, which may have lost its data too.</summary>
     FirstPeerBelieved,
 
+    /// <summary>A member that exits for lack of data forgets that at its next start.</summary>
+    ReportedLossForgotten,
+
+    /// <summary>A member whose log has lost entries tells its peers that they can count on it.</summary>
+    AbstainerCounts,
+
     // The log's own loop.
 
     /// <summary>The log loop sends an acknowledgement before it has synced the entries.</summary>

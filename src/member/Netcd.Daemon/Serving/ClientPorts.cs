@@ -21,17 +21,15 @@ internal sealed class ClientPorts(DaemonOptions options, ILogger logger) : IDisp
     private ListenAddress[] All => [.. _grpc, .. _web];
 
     /// <summary>
-    /// Call it before the member is opened. A Unix socket or a shared port waits for that, because it would take the
-    /// clients of another process that still has the data.
+    /// Checks that all addresses of the member are free, and keeps those of clients. A Unix socket or a shared port
+    /// waits until the member is opened, because it would take the clients of another process that still has the data.
     /// </summary>
     /// <exception cref="StartException">An address is in use, or does not belong to this machine.</exception>
-    public void Listen()
-    {
-        foreach (var address in All.Where(one => !options.ReusesPort && !one.Urls[0].IsUnix))
-        {
-            _sockets.Add(address, address.Listen(options.ReusesAddress));
-        }
-    }
+    public void Listen() => ListenAddress.CheckFree(
+        options.ReusesPort,
+        [.. ListenAddress.Of(options.ListenPeerUrls), .. All, .. ListenAddress.Of(options.ListenMetricsUrls)],
+        address => !options.ReusesPort && All.Contains(address)
+            && _sockets.TryAdd(address, address.Listen(options.ReusesAddress)));
 
     /// <summary>Accepts the connections.</summary>
     /// <param name="member">Its state decides when they are answered.</param>

@@ -28,18 +28,26 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
     /// same command is started twice, the second one must not wait for the data of the first.
     /// </summary>
     /// <param name="reusesPort">Whether the member shares its ports with others that allow it.</param>
-    /// <param name="flags">The URLs of each flag.</param>
+    /// <param name="addresses">Those of all flags.</param>
+    /// <param name="tryListen">Returns true if it has opened an address for good, which checks it too.</param>
     /// <exception cref="StartException">An address is in use, or does not belong to this machine.</exception>
-    public static void CheckFree(bool reusesPort, params IReadOnlyList<EtcdUrl>[] flags)
+    public static void CheckFree(bool reusesPort, ListenAddress[] addresses, Func<ListenAddress, bool> tryListen)
     {
         // All are held at once, so that addresses which overlap are refused too.
         List<IDisposable> held = [];
         var suffix = $".{Guid.NewGuid():N}";
         try
         {
-            foreach (var address in flags.SelectMany(Of))
+            foreach (var address in addresses)
             {
-                held.Add(address.Urls[0].IsUnix ? ReserveFile(address.Urls[0], suffix) : address.Reserve(reusesPort));
+                if (address.Urls[0].IsUnix)
+                {
+                    held.Add(ReserveFile(address.Urls[0], suffix));
+                }
+                else if (!tryListen(address))
+                {
+                    held.Add(address.Reserve(reusesPort));
+                }
             }
         }
         finally

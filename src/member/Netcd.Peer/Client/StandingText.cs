@@ -4,27 +4,27 @@ using Netcd.Server.Changes;
 
 namespace Netcd.Peer.Client;
 
-/// <summary>The answer of /members/leader-priority: the member's id in hex, its priority, and a word.</summary>
+/// <summary>The answer of /members/leader-priority: the member's id in hex, its priority, and words.</summary>
 internal static class StandingText
 {
     private const string Ready = "ready";
     private const string Quarantined = "quarantined";
-    private const string Abstaining = "abstaining";
+    private const string Unfit = "unfit";
 
     public static string Of(MemberId id, LeaderStanding standing) => string.Create(
-        CultureInfo.InvariantCulture, $"{id} {standing.Priority} {WordOf(standing)}");
+        CultureInfo.InvariantCulture,
+        $"{id} {standing.Priority} {WordOf(standing)}{(standing.IsUnfit ? " " + Unfit : "")}");
 
     /// <summary>Null if the text is malformed or another member's. An unknown word declines.</summary>
     public static LeaderStanding? TryRead(string text, MemberId id) =>
-        text.Split(' ') is [var member, var number, var word, ..] && member == $"{id}"
+        text.Split(' ') is [var member, var number, var word, .. var more] && member == $"{id}"
         && int.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var priority)
-            ? new LeaderStanding(priority, word != Ready, word == Quarantined, word == Abstaining)
+            ? new LeaderStanding(priority, word != Ready, word == Quarantined, more.Contains(Unfit))
             : null;
 
     private static string WordOf(LeaderStanding standing) => standing switch
     {
         { IsQuarantined: true } => Quarantined,
-        { Abstains: true } => Abstaining,
         { Declines: true } => "declines",
         _ => Ready,
     };

@@ -5,7 +5,6 @@ using Netcd.Server.Loops;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
 using Netcd.Server.Shared;
-using Netcd.Server.States;
 
 namespace Netcd.Server.Changes;
 
@@ -21,8 +20,6 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
     // After so many election timeouts without an attempt, the next one does not wait.
     private const int ForgottenTimeouts = 600;
 
-    private volatile bool _isRetired;
-
     // A transfer that fails holds up all writes for an election timeout, so each attempt doubles the pause.
     private int _attempts;
     private long _attemptedAt;
@@ -30,13 +27,16 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
     /// <summary>The time between two looks; zero if there is nothing to do.</summary>
     internal TimeSpan Interval => core.Options.LeaderPriority == 0 ? TimeSpan.Zero : core.Options.ElectionTimeout;
 
-    internal LeaderStanding Standing => core.State.Current switch
+    internal LeaderStanding Standing
     {
-        MemberState.EnteringQuarantine or MemberState.Quarantined =>
-            new(int.MinValue, Declines: true, IsQuarantined: true),
-        MemberState.Abstaining => new(core.Options.LeaderPriority, Declines: true, Abstains: true),
-        _ => new(core.Options.LeaderPriority, Declines: _isRetired || RestsForDisk || !ReachesAllVoters),
-    };
+        get
+        {
+            var isUnfit = !core.State.IsFitForQuorum;
+            return core.State.IsQuarantined
+                ? new(int.MinValue, Declines: true, IsQuarantined: true, isUnfit)
+                : new(core.Options.LeaderPriority, isUnfit || RestsForDisk || !ReachesAllVoters, IsUnfit: isUnfit);
+        }
+    }
 
     // A member that has given up the lead because of its disk leaves it to others for so many election timeouts, and
     // for twice as many after each further time.
@@ -52,9 +52,6 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
     private bool ReachesAllVoters => core.Cluster.Configuration.Voters.All(
         voter => voter == core.Id || core.Options.Transport?.ActiveSince(voter) is not null);
 
-    /// <summary>Called before a stop, so that the lead does not come back.</summary>
-    internal void Retire() => _isRetired = true;
-
     internal async Task LookAsync()
     {
         _attempts = HavePassed(ForgottenTimeouts, _attemptedAt) ? 0 : _attempts;
@@ -65,7 +62,8 @@ internal sealed class LeaderPriority(MemberCore core, RequestIntake intake, Peer
         }
 
         var target = leader == core.Id ? await SuccessorAsync() : await WantsLeadAsync(leader) ? core.Id : default;
-        if (!target.IsNone && (core.Status.Leader, core.Status.Term) == (leader, term) && !_isRetired)
+        if (!target.IsNone && (core.Status.Leader, core.Status.Term) == (leader, term)
+            && core.State.IsFitForQuorum)
         {
             (_attempts, _attemptedAt) = (_attempts + 1, core.Options.Time.GetTimestamp());
             core.Log(

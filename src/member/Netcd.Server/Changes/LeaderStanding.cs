@@ -6,7 +6,7 @@ namespace Netcd.Server.Changes;
 /// <param name="Priority">Its --leader-priority.</param>
 /// <param name="Declines">Whether it stops, had a slow disk, or does not reach all voters.</param>
 /// <param name="IsQuarantined">Whether its database is damaged.</param>
-/// <param name="Abstains">Whether its log has lost entries.</param>
+/// <param name="IsUnfit">Whether no quorum can count on it: its log has lost entries, or it stops.</param>
 [StructLayout(LayoutKind.Auto)]
 public readonly record struct LeaderStanding(
-    int Priority, bool Declines, bool IsQuarantined = false, bool Abstains = false);
+    int Priority, bool Declines, bool IsQuarantined = false, bool IsUnfit = false);

@@ -172,7 +172,7 @@ public sealed class MemberChanges
         return
         [
             .. from voter in voters
-               where voter.Standing is not { } known || known.Abstains || (known.IsQuarantined && losesCopy)
+               where voter.Standing is not { } known || known.IsUnfit || (known.IsQuarantined && losesCopy)
                select voter.Id,
         ];
     }

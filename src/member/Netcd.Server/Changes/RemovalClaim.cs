@@ -36,7 +36,7 @@ internal sealed class RemovalClaim(MemberCore core, Leaving leaving, Func<Task<R
         }
         else
         {
-            _ = AskQuorumAsync();
+            _ = AskQuorumAsync(claimant);
         }
     }
 
@@ -53,7 +53,7 @@ internal sealed class RemovalClaim(MemberCore core, Leaving leaving, Func<Task<R
     }
 
     // A peer knows of a true removal only after its commit, so a linearizable read would have to show it.
-    private async Task AskQuorumAsync()
+    private async Task AskQuorumAsync(MemberId claimant)
     {
         if (!await IsReadConfirmedAsync() || core.Cluster.IsRemoved(core.Id))
         {
@@ -61,6 +61,8 @@ internal sealed class RemovalClaim(MemberCore core, Leaving leaving, Func<Task<R
             return;
         }
 
+        // The peer may come back, if its recovery is undone.
+        _claimants.TryRemove(claimant, out _);
         core.Log(
             RaftLogLevel.Error,
             "a peer says that this member was removed, but a quorum still lists it, so it goes on. If that peer was "

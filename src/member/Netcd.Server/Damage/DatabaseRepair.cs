@@ -26,6 +26,7 @@ internal sealed class DatabaseRepair(
     private readonly IWorkLane _disk = core.Options.Runtime.NewLane("repair", 1, WorkLanes.BoundedByCallers);
     private (int Count, long At) _transfers;
     private bool _isDone;
+    private RepairObstacle _logged;
 
     // A disk that damages a second database so soon needs an operator.
     private static TimeSpan QuietTime => TimeSpan.FromDays(1);
@@ -33,8 +34,15 @@ internal sealed class DatabaseRepair(
     private bool HasReturned =>
         core.Damage.Mark is { RepairedAt: { } repaired } mark && mark.FoundAt - repaired < QuietTime;
 
+    private RepairObstacle Ban => !core.Options.RepairsDatabase ? RepairObstacle.Off
+        : HasReturned ? RepairObstacle.Returned
+        : RepairObstacle.None;
+
     private bool IsResting => _transfers.Count > 0 && core.Options.Time.GetElapsedTime(_transfers.At)
         < core.Options.ElectionTimeout * (1 << Math.Min(_transfers.Count - 1, DoublingsMax));
+
+    /// <summary>Call it at the start, so that no report promises a repair that is not going to be tried.</summary>
+    internal void ShowBan() => core.Damage.Obstacle = Ban;
 
     internal async Task LookAsync()
     {
@@ -43,18 +51,16 @@ internal sealed class DatabaseRepair(
             return;
         }
 
-        var (obstacle, detail) = !core.Options.RepairsDatabase ? (RepairObstacle.Off, "")
-            : HasReturned ? (RepairObstacle.Returned, "")
-            : await TryAsync();
+        var (obstacle, detail) = Ban == RepairObstacle.None ? await TryAsync() : (Ban, "");
         if (obstacle == RepairObstacle.None)
         {
             (_isDone, core.Damage.Obstacle) = (true, obstacle);
             await new QuarantineHandOver(core, programs).RunAsync();
             core.Options.OnReopen?.Invoke();
         }
-        else if (obstacle != core.Damage.Obstacle && !core.State.IsStopping)
+        else if (obstacle != _logged && !core.State.IsStopping)
         {
-            core.Damage.Obstacle = obstacle;
+            core.Damage.Obstacle = _logged = obstacle;
             core.Log(
                 RaftLogLevel.Error,
                 "this member stays in quarantine",

@@ -21,6 +21,8 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
         "the log has lost entries that this member may have acknowledged; it does not campaign, and votes for no "
         + "member that may lack them, until a leader has sent them again";
 
+    internal const string ReportedReason = "a leader has counted on entries that this data directory lacks";
+
     private LossMark? _mark;
     private string _reason = "an earlier run has found the loss";
 
@@ -60,7 +62,13 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
             throw fatal.ToException();
         }
 
-        // It would skip every new write up to the database's entry.
+        // The files are from before the cluster grew. The member would lead a second cluster with the same ID.
+        if (isAlone && stored.Loss is { Entries: { IsReported: true } reported })
+        {
+            throw new MemberStartException(LostLogException.TextOf(reported.Index, last, options.Name));
+        }
+
+        // It would skip new writes up to the database's entry.
         if (isAlone && isBehind)
         {
             throw new MemberStartException($"{gap}, and no other voter has the rest") { IsLogBehind = true };
@@ -72,6 +80,11 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
         }
 
         loss._mark = stored.Loss;
+        if (stored.Loss is { Entries.IsReported: true })
+        {
+            loss._reason = ReportedReason;
+        }
+
         if (content.Damage is { } damage)
         {
             var entries = damage.Last is var (term, index) ? new LostEntries(term, index) : LostEntries.Unknown;

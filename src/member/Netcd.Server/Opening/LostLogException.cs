@@ -6,7 +6,13 @@ namespace Netcd.Server.Opening;
 /// <summary>
 /// Ends a member whose leader counts on entries that its log lacks. The text begins like that of etcd's panic.
 /// </summary>
-public sealed class LostLogException(LogIndex acknowledged, LogIndex last, string name) : Exception(
-    $"tocommit({acknowledged}) is out of range [lastIndex({last})]. Was the raft log corrupted, truncated, or lost? "
-    + "The data directory is empty or outdated. Check --data-dir, and that its disk is mounted. If the data is lost, "
-    + $"run: {RepairText.ReplaceCommand(name)}");
+public sealed class LostLogException(LogIndex acknowledged, LogIndex last, string name)
+    : Exception(TextOf(acknowledged, last, name))
+{
+    internal const string Beginning = "tocommit(";
+
+    internal static string TextOf(LogIndex acknowledged, LogIndex last, string name) =>
+        $"{Beginning}{acknowledged}) is out of range [lastIndex({last})]. Was the raft log corrupted, truncated, or "
+        + "lost? The data directory is empty or outdated. Check --data-dir, and that its disk is mounted. If the data "
+        + $"is lost, run: {RepairText.ReplaceCommand(name)}";
+}

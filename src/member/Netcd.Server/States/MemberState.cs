@@ -31,6 +31,7 @@ public enum MemberState
 
     Removed,
 
+    /// <summary>It hands over the lead, lets open calls finish, and closes its files.</summary>
     Stopping,
 
     /// <summary>It has met an error after which it must answer nobody.</summary>

@@ -9,12 +9,13 @@ namespace Netcd.Server.States;
 /// </summary>
 /// <remarks>
 /// <code>
-/// Opening ─┬─▶ Abstaining ─▶ Joining ─▶ Serving ◀─▶ ServingWithDamage, Leaderless
-///          ├─────────────────▲ │           │
-///          │                   └───────────┴─▶ EnteringQuarantine ─▶ Reopening ─┐
-///          └─▶ Quarantined ◀────────────────────────────────────────────────────┘
-///                   └─▶ Reopening ─▶ Joining
-/// every state ─▶ Removed ─▶ Stopping;  every state ─▶ Stopping or Failed
+/// Opening             ─▶ Joining, Abstaining, Quarantined
+/// Abstaining          ─▶ Joining, Serving, EnteringQuarantine
+/// Joining             ─▶ Serving, EnteringQuarantine
+/// Serving             ◀▶ ServingWithDamage, Leaderless;  all three ─▶ EnteringQuarantine
+/// EnteringQuarantine  ─▶ Reopening ─▶ Quarantined
+/// Quarantined         ─▶ Reopening ─▶ Joining, after a repair
+/// every state         ─▶ Removed, Stopping, Failed
 /// </code>
 /// To reopen, the owner of the member closes it, and opens a new one with a new keeper.
 /// </remarks>
@@ -28,6 +29,8 @@ public sealed class MemberStateKeeper
     private volatile Phase _phase;
     private volatile DatabaseState _database;
     private volatile bool _lacksEntries;
+    private volatile bool _isLeaving;
+    private volatile bool _hasServed;
     private volatile bool _isOnlyVoterAtStart;
     private volatile StateReactions? _reactions;
     private Exception? _failure;
@@ -56,6 +59,7 @@ public sealed class MemberStateKeeper
         (_, DatabaseState.Closing) => MemberState.EnteringQuarantine,
         (Phase.Stopping, _) => MemberState.Stopping,
         (Phase.Removed, _) => MemberState.Removed,
+        _ when _isLeaving => MemberState.Stopping,
         (_, DatabaseState.Quarantined) => MemberState.Quarantined,
         (Phase.Joining, _) => _lacksEntries ? MemberState.Abstaining : MemberState.Joining,
         _ when _reactions?.HasLeader() == false => MemberState.Leaderless,
@@ -78,6 +82,9 @@ public sealed class MemberStateKeeper
     /// <summary>Whether it serves, or will once it has caught up.</summary>
     public bool MayServe => _phase < Phase.Removed && !IsQuarantined && Failure is null;
 
+    /// <summary>Whether a stop should wait for its open calls.</summary>
+    public bool MayFinishCalls => _hasServed && !IsQuarantined && Failure is null;
+
     /// <summary>Completes when it begins to serve. Fails or is canceled if it ends before that.</summary>
     public Task Ready => _ready.Task;
 
@@ -96,6 +103,9 @@ public sealed class MemberStateKeeper
 
     /// <summary>True after a failure, too.</summary>
     internal bool IsStopping => _phase == Phase.Stopping || Failure is not null;
+
+    /// <summary>Whether a quorum can count on it to store entries, now and in a moment.</summary>
+    internal bool IsFitForQuorum => _phase < Phase.Removed && !_lacksEntries && !_isLeaving;
 
     /// <summary>False until the member's parts exist.</summary>
     internal bool IsOpen => _reactions is not null;
@@ -138,6 +148,7 @@ public sealed class MemberStateKeeper
     {
         if (!IsQuarantined && TryAdvance(Phase.Serving))
         {
+            _hasServed = true;
             _admission.TrySetResult(true);
             _ready.TrySetResult(true);
         }
@@ -192,6 +203,10 @@ public sealed class MemberStateKeeper
         return isNew;
     }
 
+    /// <summary>A stop has begun. The member still hands over the lead, and finishes its calls.</summary>
+    internal void BeginLeaving() => _isLeaving = true;
+
+    /// <summary>Its loops end.</summary>
     internal void Stop()
     {
         TryAdvance(Phase.Stopping);

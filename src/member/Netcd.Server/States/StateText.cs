@@ -17,7 +17,7 @@ public static class StateText
         MemberState.Quarantined => ("quarantined", "the database is damaged"),
         MemberState.Reopening => ("reopening", "it is reading its files again, to begin or end a quarantine"),
         MemberState.Removed => ("removed", "it has been removed from the cluster"),
-        MemberState.Stopping => ("stopping", "it is closing its files"),
+        MemberState.Stopping => ("stopping", "it is finishing its calls, and closing its files"),
         _ => ("failed", "it has met a fatal error"),
     };
 }

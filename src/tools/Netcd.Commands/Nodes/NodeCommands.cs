@@ -161,14 +161,14 @@ public sealed class NodeCommands
                 PodLog,
                 $"ls -l {NodeSearch.Manifests}; systemctl status kubelet"),
 
-            NodeLayout.K3s => OfUnit(member.LayoutName, "k3s"),
-            NodeLayout.Rke2 => OfUnit(member.LayoutName, "rke2-server") with
+            NodeLayout.K3s => MemberControl.OfUnit(member.LayoutName, "k3s"),
+            NodeLayout.Rke2 => MemberControl.OfUnit(member.LayoutName, "rke2-server") with
             {
                 Stop = $"systemctl stop rke2-server && {EndPod(port, $"^[^ ]*etcd --config-file={member.Source}")}",
                 Log = PodLog,
             },
-            NodeLayout.Kubespray => OfUnit(member.LayoutName, "etcd"),
-            _ => OfUnit("systemd", "etcd"),
+            NodeLayout.Kubespray => MemberControl.OfUnit(member.LayoutName, "etcd"),
+            _ => MemberControl.OfUnit("systemd", "etcd"),
         };
     }
 
@@ -179,10 +179,6 @@ public sealed class NodeCommands
         $"ss -V > /dev/null && pkill -V > /dev/null && (n=0; while pkill -$((n < {GraceSeconds} ? 15 : 9)) "
         + $"--ns $$ --nslist net -f {Quote(process)} || ss -Hltn sport = :{port} | grep -q . "
         + $"|| test $n -lt {PodStartSeconds}; do sleep 1; n=$((n + 1)); done)";
-
-    // A member waits for a quorum before it tells systemd that it has started.
-    private static MemberControl OfUnit(string layout, string unit) =>
-        MemberControl.OfUnit(layout, unit) with { Start = $"systemctl restart --no-block {unit}" };
 
     private static string ManifestOf(NodeMember member) =>
         member.Source.StartsWith($"{NodeSearch.Manifests}/", StringComparison.Ordinal)

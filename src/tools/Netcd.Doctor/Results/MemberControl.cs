@@ -33,8 +33,9 @@ public sealed record MemberControl(string Layout, string Stop, string Start, str
 
     public string LastLines => $"{Log} -n 50";
 
+    /// <summary>A member waits for a quorum before it tells systemd that it has started.</summary>
     public static MemberControl OfUnit(string layout, string unit) => new(
-        layout, $"systemctl stop {unit}", $"systemctl restart {unit}", $"journalctl -u {unit}",
+        layout, $"systemctl stop {unit}", $"systemctl restart --no-block {unit}", $"journalctl -u {unit}",
         $"systemctl status {unit}");
 
     /// <summary>Whether advice says to stop or start something.</summary>

@@ -101,7 +101,7 @@ internal static class QuorumRules
                     needed < missing.Count
                         ? $"Start at least {needed} of {Phrases.List(missing)}. {StartOnly}"
                         : $"Start {Phrases.List(missing)}. {StartOnly}",
-                    "systemctl restart etcd"),
+                    "systemctl restart --no-block etcd"),
                 Recover(cluster),
             ],
         };
@@ -145,7 +145,7 @@ internal static class QuorumRules
                 CheckPeers(cluster.Voters),
                 .. cluster.Answering.Any(MayHang) ? [] : new[] { Advice.CheckDisk("each member") },
             ]
-            : [new("Start the members that do not run.", "systemctl restart etcd"), Recover(cluster)],
+            : [new("Start the members that do not run.", "systemctl restart --no-block etcd"), Recover(cluster)],
     };
 
     public static Remedy PeerLog(AnsweringMember member) => new(

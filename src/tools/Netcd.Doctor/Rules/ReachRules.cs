@@ -158,7 +158,7 @@ internal static class ReachRules
                 Advice.ReadLog(names),
                 members.Exists(static one => Hangs(one.Seen)) ? Advice.CheckDisk(names)
                     : run ? new("Check the way to the peer ports of the others, and the peer certificates.")
-                    : new($"Start {names} again.", "systemctl restart etcd"),
+                    : new($"Start {names} again.", "systemctl restart --no-block etcd"),
                 .. run ? [] : new[] { Advice.JudgeFiles(names) },
                 .. cluster.HasQuorum && !run && !isUnsure
                 && members.TrueForAll(static one => one.Listed.Name.Length > 0)

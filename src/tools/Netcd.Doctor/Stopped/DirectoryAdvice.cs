@@ -75,8 +75,8 @@ internal static class DirectoryAdvice
         Restore("Only if a backup loses less, restore that", "BACKUP", seen),
     ];
 
-    // Even without a quorum, another member has newer data than a backup.
-    private static Remedy[] ThroughOthers(DirectoryObservations seen, string lead) =>
+    /// <summary>Even without a quorum, another member has newer data than a backup.</summary>
+    public static Remedy[] ThroughOthers(DirectoryObservations seen, string lead) =>
     [
         new(
             $"{lead} the other members accept writes, replace this one through them. The command says when to start "

@@ -42,4 +42,7 @@ public enum ObstacleKind
 
     /// <summary>The only voter's log is older than its database.</summary>
     LogBehind,
+
+    /// <summary>A leader has counted on entries that the log lacks. The member exits if it starts at all.</summary>
+    Outdated,
 }

@@ -10,7 +10,12 @@ internal static class ObstacleRules
     private const string NotExamined = "No member's data was examined.";
 
     public static IEnumerable<RuleResult> Obstacles(DirectoryObservations seen) =>
-        seen.Obstacles.Select(obstacle => Explain(seen, obstacle));
+        seen.Obstacles.Select(obstacle => obstacle.Kind switch
+        {
+            ObstacleKind.LogBehind => LogBehind(seen, obstacle),
+            ObstacleKind.Outdated => Outdated(seen, obstacle),
+            _ => Explain(seen, obstacle),
+        });
 
     /// <summary>Damage that the start does not come across.</summary>
     public static IEnumerable<RuleResult> DamagedPages(DirectoryObservations seen)
@@ -22,6 +27,26 @@ internal static class ObstacleRules
                 seen, problems, "etcd may give wrong answers or exit. netcd refuses what it finds damaged.");
         }
     }
+
+    private static Finding LogBehind(DirectoryObservations seen, StartObstacle obstacle) =>
+        new("log-behind", Severity.Critical, "The log is older than the database.")
+        {
+            Evidence = [obstacle.Message],
+            Consequence = "netcd does not start. etcd does, but skips new entries up to that index.",
+            Next = [DirectoryAdvice.Restore("Restore the database", DirectoryAdvice.DatabasePath(seen), seen)],
+        };
+
+    private static Finding Outdated(DirectoryObservations seen, StartObstacle obstacle) =>
+        new("lost-entries", Severity.Critical, "The data directory is outdated, or was emptied before its last start.")
+        {
+            Evidence = [obstacle.Message],
+            Consequence = "A member that has lost its data cannot take its old place again.",
+            Next =
+            [
+                new("If the data is elsewhere, mount it, and try again.", DirectoryAdvice.Etcdutl("doctor", seen)),
+                .. DirectoryAdvice.ThroughOthers(seen, "If it is lost, and"),
+            ],
+        };
 
     private static Finding Explain(DirectoryObservations seen, StartObstacle obstacle)
     {
@@ -55,10 +80,6 @@ internal static class ObstacleRules
                 "unreadable", "A file or folder cannot be read.", "The data may be intact, so do not delete it.",
                 new("Check the owners, the modes and the disk.", $"ls -lR {CommandText.Quote(seen.DataDirectory)}"),
                 new("Try again as the user that the member runs as.", again)),
-            ObstacleKind.LogBehind => Critical(
-                "log-behind", "The log is older than the database.",
-                "netcd does not start. etcd does, but it skips new entries up to that index, so writes time out.",
-                DirectoryAdvice.Restore("Restore the database", DirectoryAdvice.DatabasePath(seen), seen)),
             ObstacleKind.MissingLog when IsEmpty(seen) => Emptied(seen, obstacle),
             ObstacleKind.MissingLog => Critical(
                 "missing-log", "The write-ahead log is missing.", NoStart,

@@ -224,7 +224,8 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
             Seen.Metrics = [.. Seen.Metrics, metrics];
             Seen.Clock =
                 page.Headers.Date is { } date ? Narrow(Seen.Clock, page.OffsetOf(date, DateStaleSeconds)) : null;
-            return (metrics, PortIdentity.OnlyMetrics);
+            var isQuarantined = metrics.Value(MetricNames.Quarantined) > 0;
+            return (metrics, isQuarantined ? PortIdentity.Quarantined : PortIdentity.OnlyMetrics);
         }
 
         Seen.MetricsFailure = failure switch

@@ -10,6 +10,9 @@ internal static class PortIdentity
     public static readonly ProbeFailure OnlyMetrics =
         new(FailureKind.WrongPort, "this port serves metrics, but no gRPC");
 
+    public static readonly ProbeFailure Quarantined =
+        new(FailureKind.Other, "the member is in quarantine, because its database is damaged");
+
     /// <summary>Returns what is wrong with the port; null if that cannot be told.</summary>
     /// <param name="endpoint">The port.</param>
     /// <param name="web">The connection to it.</param>

@@ -21,6 +21,7 @@ internal static class StartErrors
         ("cannot detect storage schema version", ObstacleKind.TooNew),
         (UnfinishedRecovery.Reason, ObstacleKind.UnfinishedRecovery),
         (QuarantineStart.QuarantinedText, ObstacleKind.DamagedDatabase),
+        (LostLogException.Beginning, ObstacleKind.Outdated),
         ("database file (", ObstacleKind.MissingDatabase),
     ];
 

@@ -4,6 +4,7 @@ using Netcd.Doctor.Stopped;
 using Netcd.Offline.Reading;
 using Netcd.Server;
 using Netcd.Server.Boot;
+using Netcd.Server.Opening;
 using Netcd.Server.Requests;
 using Netcd.Store.Storage;
 using Netcd.Wal;
@@ -62,6 +63,7 @@ internal static class TrialStart
             };
         }
 
+        var isOutdated = log.LostEntries == LogLoss.ReportedReason;
         database = log.ReceivedDatabase ?? layout.Database;
         return seen with
         {
@@ -69,7 +71,10 @@ internal static class TrialStart
             VoterDifferences = log.VoterDifferences,
             HasTornWrite = log.HasRepairedLog,
             WrongLengths = log.WrongLengths,
-            LostEntries = log.LostEntries,
+            LostEntries = isOutdated ? null : log.LostEntries,
+            Obstacles = isOutdated
+                ? [.. seen.Obstacles, new StartObstacle(ObstacleKind.Outdated, LogLoss.ReportedReason)]
+                : seen.Obstacles,
         };
     }
 

@@ -57,6 +57,69 @@ public sealed class DamagedLogTests
     }
 
     [Fact]
+    public void One_that_a_leader_has_told_of_the_loss_exits_and_then_elects_no_outdated_member()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (leader, emptied) = (cluster.Leader, cluster.Follower);
+        var (outdated, early) = (3 - leader - emptied, cluster.DiskOf(emptied).Kill());
+        cluster.Stop(outdated);
+        Write(cluster);
+        cluster.Restart(emptied, early);
+        cluster.StepUntil(() => cluster[emptied].Member.Failure is not null);
+        Assert.IsType<LostLogException>(cluster[emptied].Member.Failure);
+        cluster.Stop(leader);
+
+        cluster.Restart(emptied, cluster.DiskOf(emptied).CrashKeepNothing());
+        cluster.Start(outdated);
+        cluster.Pass(TimeSpan.FromSeconds(30));
+        Assert.Equal(-1, cluster.Leader);
+
+        cluster.Start(leader);
+        AssertComplete(cluster, emptied);
+    }
+
+    [Fact]
+    public void Files_from_its_time_as_the_only_voter_do_not_start_once_a_leader_has_told_of_the_loss()
+    {
+        using var cluster = TestCluster.Found(1);
+        var disk = End(cluster, 0, isOrderly: true);
+        new LossMark(new Term(5), new LostEntries(new Term(5), new LogIndex(40), IsReported: true)).Write(disk, Layout);
+
+        Assert.StartsWith("tocommit(40) is out of range", Assert.Throws<MemberStartException>(() => cluster.Start(0, disk)).Message, StringComparison.Ordinal);
+        Assert.True(disk.FileExists(Mark));
+    }
+
+    [Fact]
+    public void A_member_that_has_begun_to_stop_does_not_count_as_healthy_for_a_removal()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (leader, stopping) = (cluster.Leader, cluster.Follower);
+        cluster.Pass(TimeSpan.FromSeconds(10));
+        cluster.Wait(cluster[stopping].Member.HandOverAsync(default));
+
+        var removal = cluster[leader].Member.Changes.RemoveAsync(cluster[3 - leader - stopping].Member.Id, default);
+
+        Assert.Equal(Refusal.Unhealthy, cluster.Wait(removal).Refusal);
+    }
+
+    [Fact]
+    public void It_does_not_count_as_healthy_for_a_change_of_members()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (leader, damaged) = (cluster.Leader, cluster.Follower);
+        var (changes, sound) = (cluster[leader].Member.Changes, cluster[3 - leader - damaged].Member.Id);
+        Write(cluster);
+        var (id, disk) = (cluster[damaged].Member.Id, Damage(End(cluster, damaged, isOrderly: true), "sector"));
+        cluster.Network.Filter = message => message.To != id;
+        cluster.Start(damaged, disk);
+        cluster.Pass(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(Refusal.Unhealthy, cluster.Wait(changes.RemoveAsync(sound, default)).Refusal);
+        Assert.Equal(Refusal.Unhealthy, cluster.Wait(changes.AddAsync(["http://127.0.0.1:9"], isLearner: false, default)).Refusal);
+        Assert.Equal(Refusal.None, cluster.Wait(changes.RemoveAsync(id, default)).Refusal);
+    }
+
+    [Fact]
     public void It_forms_a_quorum_with_a_member_that_has_the_lost_entries()
     {
         using var cluster = TestCluster.Found(3);
