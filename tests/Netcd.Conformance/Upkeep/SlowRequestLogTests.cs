@@ -162,7 +162,7 @@ public sealed partial class SlowRequestLogTests
     {
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(
-            kind, directory.File("data"), clientPort, peerPort, "--experimental-warning-apply-duration=100ns");
+            kind, directory.File("data"), clientPort, peerPort, "--experimental-warning-apply-duration=0s");
         using var client = new V3Client(server.ClientUrl);
         await client.PutAsync("the first", "");
         await WriteAsync(client);

@@ -13,7 +13,8 @@ namespace Netcd.Conformance.Auth.Tokens;
 
 /// <summary>
 /// Operations that are waiting when their token becomes invalid: a lock, a campaign, a watch, and a lease that is kept
-/// alive. Their results, and the keys that remain, must be the same as in etcd.
+/// alive. Their results, and the keys that remain, must be the same as in etcd, except that a lock and a campaign succeed
+/// (docs/reference/differences.md).
 /// </summary>
 public sealed class TokenEndTests(ITestOutputHelper output)
 {
@@ -41,8 +42,10 @@ public sealed class TokenEndTests(ITestOutputHelper output)
         var expected = await TellAsync(ServerKind.Go, end);
         var actual = await TellAsync(ServerKind.Netcd, end);
         output.WriteLine(string.Join('\n', expected));
-        Assert.Equal(string.Join('\n', expected), string.Join('\n', actual));
         Assert.DoesNotContain(expected, line => line is "lock: OK" or "campaign: OK");
+        Assert.Equal(
+            string.Join('\n', expected.Select(line => line.Split(':')[0] is var call && call is "lock" or "campaign" ? $"{call}: OK" : line)),
+            string.Join('\n', actual));
     }
 
     private static async Task<List<string>> TellAsync(ServerKind kind, End end)
