@@ -26,7 +26,6 @@ public static class ClusterDoctor
         QuorumRules.StalledWrites,
         ReachRules.Defragmenting,
         SilenceRules.Descriptors,
-        SilenceRules.OutdatedMembers,
         ReachRules.Endpoints,
         ClientPortRules.LocalUrls,
         ReachRules.Members,

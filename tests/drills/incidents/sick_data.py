@@ -7,7 +7,7 @@ import signal
 from incident import incident
 from judge import DAMAGED, VALUE
 from stage import need, until
-from staging import await_keys, change_value, make_learner, put_large
+from staging import await_keys, change_value, examine_files, fail_to_start, lead, make_learner, put_large
 from terminal import Command
 from world import World
 
@@ -154,20 +154,21 @@ def foreign_cluster_id(checkup):
     checkup.applies = "Otherwise"
 
 
-@incident("m-2 .* outdated", rule="outdated-member", layouts=LAYOUTS, is_cured=True)
+@incident("is outdated", rule="lost-entries", layouts=LAYOUTS, is_cured=True)
 def outdated_directory(checkup):
     """A machine was put back to an earlier image."""
     member, old = checkup.machines[2], checkup.stage.root / "old"
     member.shut_down()
     shutil.copytree(member.data, old)
     checkup.restart(member)
+    lead(checkup, checkup.machines[0])
     checkup.judge.write(member, "late")
     member.stop()
     shutil.rmtree(member.data)
     shutil.copytree(old, member.data)
-    member.start()
-    need(until(lambda: "is out of range" in member.log.read_text(), 20), "make it notice the loss")
-    checkup.applies = "Only if its log"
+    fail_to_start(member)
+    examine_files(checkup, member)
+    checkup.applies = "If it is lost, and the other"
 
 
 @incident("2 different clusters", rule="different-clusters", server="go")

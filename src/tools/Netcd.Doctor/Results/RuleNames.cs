@@ -3,6 +3,9 @@ namespace Netcd.Doctor.Results;
 /// <summary>The name of every finding. Each needs a drill in tests/drills/incidents, which runs its advice.</summary>
 public static class RuleNames
 {
+    /// <summary>Released names that no rule gives any more. Scripts may still accept them.</summary>
+    public static readonly IReadOnlyList<string> Retired = ["outdated-member"];
+
     public static IReadOnlyList<string> OfClusters { get; } =
     [
         "backup", "bad-endpoint", "behind", "certificate-expired", "certificate-expires", "certificate-refused",
@@ -10,7 +13,7 @@ public static class RuleNames
         "different-clusters", "different-voters", "even-voters", "foreign-member", "forgotten-learner", "fragmentation",
         "gateway", "hot-key", "incomplete", "key-limit", "key-limits-differ", "key-limits-file", "leader-changes",
         "missing-link", "never-started", "no-compaction", "no-leader", "no-quorum", "no-space", "not-etcd",
-        "open-files", "open-peer-port", "outdated-member", "peer-certificate", "peer-url", "plain-secrets", "quota",
+        "open-files", "open-peer-port", "peer-certificate", "peer-url", "plain-secrets", "quota",
         "runaway-kind", "slow-disk", "slow-network", "slow-watchers", "slow-writes", "stalled", "unequal-data",
         "unreachable", "version-skew", "writes-stall", "wrong-port", "wrong-scheme",
     ];

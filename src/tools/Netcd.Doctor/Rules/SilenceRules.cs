@@ -15,8 +15,7 @@ internal static class SilenceRules
 
     /// <summary>Whether a rule reports why the member is silent, so that no other needs to.</summary>
     public static bool Explains(ClusterView cluster, MemberView member) =>
-        Stranger(cluster, member) is not null || LacksDescriptors(cluster, member) || IsOutdated(cluster, member)
-        || DamageRules.IsQuarantined(member);
+        Stranger(cluster, member) is not null || LacksDescriptors(cluster, member) || DamageRules.IsQuarantined(member);
 
     public static IEnumerable<RuleResult> ForeignMembers(ClusterView cluster) =>
         from member in cluster.Members
@@ -67,26 +66,6 @@ internal static class SilenceRules
             Next = LoadRules.FindLeak(member),
         };
 
-    public static IEnumerable<RuleResult> OutdatedMembers(ClusterView cluster) =>
-        from member in cluster.Members
-        where IsOutdated(cluster, member)
-        select new Finding(
-            "outdated-member",
-            Severity.Warning,
-            $"{member} is connected to the leader, but does not follow it, as after a start on an outdated or emptied "
-            + "data directory.")
-        {
-            Evidence = [ReachRules.Why(member), "The leader has a stream to it, but gets no answer to its heartbeats."],
-            Consequence = Advice.Margin(cluster, cluster.Voters.Count(static one => one.HasQuorum)),
-            Next =
-            [
-                new(
-                    $"On the machine of {member}, see whether it has lost entries. If not, its disk may hang.",
-                    "journalctl -u etcd -n 500 | grep 'is out of range'"),
-                .. Advice.Replace(cluster, [member], "Only if its log has that line"),
-            ],
-        };
-
     // A foreign member that serves clients is reported as a second cluster.
     private static string? Stranger(ClusterView cluster, MemberView member)
     {
@@ -110,13 +89,6 @@ internal static class SilenceRules
         && (member.NearbyPage is { } page
             ? page.Value(MetricNames.OpenFiles) >= page.Value(MetricNames.OpenFilesMax) - ReservedDescriptors
             : HeartbeatBytes(cluster, member) >= HeartbeatBytesPerSecondMin);
-
-    private static bool IsOutdated(ClusterView cluster, MemberView member) =>
-        member is { Status: null, Runs: true, Seen: { Statuses: [], Metrics: [] } }
-        && member.Seen.Failure?.Kind is FailureKind.Silent or FailureKind.Refused
-        && cluster.Leader is { Member.HasQuorum: true, IsCalm: true } leader
-        && leader.Pages.All(page => page.ActivePeers().Contains(member.Id))
-        && HeartbeatBytes(cluster, member) < HeartbeatBytesPerSecondMin && !LacksDescriptors(cluster, member);
 
     // The leader hears from every member, and every member from the leader.
     private static double? HeartbeatBytes(ClusterView cluster, MemberView member) => cluster.Answering

@@ -15,7 +15,8 @@ internal static class AcceptFlag
         flags.List(Name, [], "Names of warnings that count only as notes, such as even-voters");
 
     public static IReadOnlyList<string> Read(Invocation invocation) =>
-        invocation.List(Name) is var names && names.Except(RuleNames.OfClusters).FirstOrDefault() is { } unknown
+        invocation.List(Name) is var names
+        && names.Except(RuleNames.OfClusters).Except(RuleNames.Retired).FirstOrDefault() is { } unknown
             ? throw Arguments.Bad(
                 $"--{Name}: no finding is called \"{VisibleText.Of(unknown)}\". Its name stands in its square brackets")
             : names;

@@ -56,6 +56,7 @@ public sealed class DoctorCommandTests : IDisposable
     [InlineData(128, "between 1s and 1h", "--sample=0s")]
     [InlineData(128, "between 1s and 1h", "--command-timeout=1000000h")]
     [InlineData(3, "cannot read the observations", "--from=/")]
+    [InlineData(3, "cannot read the observations", "--from=/", "--accept=outdated-member")]
     [InlineData(3, "larger than 64 MiB", "--from=/dev/zero")]
     public async Task A_mistake_has_an_exit_code_that_no_verdict_has(int expected, string text, params string[] arguments)
     {
