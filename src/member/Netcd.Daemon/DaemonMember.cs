@@ -214,7 +214,9 @@ internal sealed class DaemonMember : IAsyncDisposable
             member,
             HostSettings.Api(_options, tokens, provider) with
             {
-                AccessLog = accessLog, KeyLimits = _keyLimits?.Source, Peers = _transport.Contacts,
+                AccessLog = accessLog,
+                KeyLimits = _keyLimits?.Source,
+                Peers = _transport.Contacts,
             },
             page, TimeProvider.System, loggers.CreateLogger("Netcd.Api.Etcd"), _calls, OnFatal);
         return member;
