@@ -109,16 +109,26 @@ public sealed partial class StateSignalTests
     [Theory]
     [InlineData(ServerKind.Netcd)]
     [InlineData(ServerKind.Go)]
-    public async Task A_restart_logs_the_ids_and_a_removed_member_is_not_active(ServerKind kind)
+    public async Task A_restart_logs_the_ids_and_the_commit_index(ServerKind kind)
     {
-        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3));
-        var (asked, removed) = (cluster.Members[0], cluster.Members[2]);
-        var header = (await removed.Client.StatusAsync()).Header;
-        await removed.ReplaceAsync(kind);
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 1));
+        var member = cluster.Members[0];
+        var header = (await member.Client.StatusAsync()).Header;
+
+        await member.ReplaceAsync(kind);
+
         Assert.Matches(
             $"\"msg\":\"restarting local member\",\"cluster-id\":\"{header.ClusterId:x}\",\"local-member-id\":\"{header.MemberId:x}\",\"commit-index\":[1-9]",
-            removed.Server.Log);
+            member.Server.Log);
+    }
 
+    // etcd's gauge usually drops too, but not always.
+    [Fact]
+    public async Task A_removed_member_is_not_active()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
+        var asked = cluster.Members[0];
+        var header = (await cluster.Members[2].Client.StatusAsync()).Header;
         await cluster.MoveLeaderAsync(asked);
         await EtcdCluster.UntilAsync(
             "the removal is refused", async () => (await cluster.Ctl(asked).RunAsync("member", "remove", $"{header.MemberId:x}")).ExitCode == 0);

@@ -44,7 +44,9 @@ internal sealed class ClientPorts(DaemonOptions options, ILogger logger) : IDisp
             Socket = _sockets.GetValueOrDefault(address),
             AdmitsHttp2 = member.State.Admission,
             ServesGrpc = servesGrpc,
-            ServesWeb = !servesGrpc || _web.Count == 0,
+
+            // A tool that knows only the gRPC port learns of a quarantine from the metrics.
+            ServesWeb = !servesGrpc || _web.Count == 0 || member.State.LacksDatabase,
         };
 
         var listeners = _grpc.Select(one => Of(one, servesGrpc: true))
