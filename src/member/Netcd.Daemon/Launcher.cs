@@ -231,6 +231,7 @@ internal static class Launcher
         {
             provider.BeginEnd();
             ReportRefusal(options, refused, logger);
+            FatalExit.LeaveError(refused);
             return ExitFailure;
         }
         catch (Exception problem) when (problem.GetBaseException() is OutOfMemoryException)

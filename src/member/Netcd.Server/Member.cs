@@ -481,8 +481,13 @@ public sealed class Member : IMember, IDisposable
             },
             LogLost = (lost, last) =>
             {
-                // After a restart, its vote must not elect a leader that lacks those entries either.
-                new LossMark(lost.Term, lost).Write(options.Disk, _core.Layout);
+                // After a restart, its vote must not elect a leader that lacks those entries either. A restore has
+                // given them up on purpose, and its cluster would wait for them for ever.
+                if (!_boot.BeginsAtRestore)
+                {
+                    new LossMark(lost.Term, lost).Write(options.Disk, _core.Layout);
+                }
+
                 throw new LostLogException(lost.Index, last, options.Name);
             },
         };

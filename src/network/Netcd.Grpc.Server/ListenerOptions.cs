@@ -43,7 +43,8 @@ public sealed record ListenerOptions
     /// <summary>
     /// Whether new connections may use HTTP/2; null for always. They get no answer until it is known, and are reset if
     /// it is false. gRPC clients keep sending calls to a server that refuses them, but avoid one that has not answered
-    /// their preface. Until it is true, clients that offer both in ALPN get HTTP/1.1.
+    /// their preface. Until it is true, clients that offer both in ALPN get HTTP/1.1, and those that offer only HTTP/2
+    /// get no answer to their hello.
     /// </summary>
     public Task<bool>? AdmitsHttp2 { get; init; }
 

@@ -1,3 +1,5 @@
+using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
@@ -53,7 +55,7 @@ public sealed partial class StateSignalTests
         await member.Server.WaitForLogAsync("now serving peer/client/metrics", Limit);
         using var first = member.NewClient(Limit);
         var (call, page) = (first.StatusAsync(), Onlooker.GetAsync($"{member.ClientUrl}/v3/kv/range"));
-        using var silent = new System.Net.Sockets.TcpClient();
+        using var silent = new TcpClient();
         await silent.ConnectAsync("127.0.0.1", new Uri(member.ClientUrl).Port);
         await Task.Delay(500);
 
@@ -80,6 +82,84 @@ public sealed partial class StateSignalTests
         await cluster.Members[1].StartAsync();
 
         Assert.Equal(("key\nvalue\n", "200"), (await call, await page));
+    }
+
+    // grpc-js 1.12 takes a finished handshake for a ready server.
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    public async Task The_handshake_of_a_grpc_client_waits_for_the_quorum(ServerKind kind)
+    {
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3) with { Tls = true });
+        var member = cluster.Members[0];
+        await Task.WhenAll(cluster.Members.Select(static one => one.KillAsync()));
+        member.Launch();
+        await member.Server.WaitForLogAsync("now serving peer/client/metrics", Limit);
+        var handshake = ShakeHandsAsync(cluster, member);
+        await Task.Delay(1000);
+        Assert.False(handshake.IsCompleted);
+
+        await cluster.Members[1].StartAsync();
+
+        await handshake.WaitAsync(Limit);
+    }
+
+    [Fact]
+    public async Task The_handshake_of_a_grpc_client_fails_in_quarantine_and_is_not_logged()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Tls = true, Flags = ["--auto-repair=false"] });
+        var victim = cluster.Members[0];
+        await victim.Client.PutAsync("alice", Right);
+        await victim.StopAsync();
+        await new DamagedFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
+        victim.Launch();
+        await victim.Server.WaitForLogAsync("this member stays in quarantine", Limit);
+
+        await Assert.ThrowsAsync<IOException>(() => ShakeHandsAsync(cluster, victim).WaitAsync(Limit));
+
+        await victim.StopAsync();
+        Assert.DoesNotContain("rejected connection on client", victim.Server.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_member_that_cannot_open_its_files_again_leaves_the_error()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
+        var victim = cluster.Members[0];
+        await victim.Client.PutAsync("alice", Right);
+        await victim.Client.PutAsync("large", new string('v', 200_000));
+        await victim.Client.DefragmentAsync();
+        await File.WriteAllTextAsync($"{victim.DataDirectory}/member/wal/{7:x16}-{0:x16}.wal", "stray");
+        await new DamagedFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
+
+        await cluster.Ctl(victim).RunAsync("get", "alice", "--command-timeout=1s");
+
+        Assert.Equal(1, await victim.Server.WaitForExitAsync());
+        Assert.Matches("\nerror .*wal", await File.ReadAllTextAsync($"{victim.DataDirectory}/member/last-error"));
+    }
+
+    [Fact]
+    public async Task A_silent_peer_delays_no_change_that_the_others_make_safe()
+    {
+        // The member waits an election timeout for an answer, which is longer than the client waits.
+        await using var cluster = await EtcdCluster.StartAsync(
+            ClusterOptions.Of(ServerKind.Netcd, 3) with { Flags = ["--election-timeout=20000", "--heartbeat-interval=1000"] });
+        var asked = await cluster.LeaderAsync();
+        var (twoFaced, frozen) = (cluster.Members.First(one => one != asked), cluster.Members.Last(one => one != asked));
+        var ids = await Task.WhenAll(new[] { twoFaced, frozen }.Select(static async one => $"{(await one.Client.StatusAsync()).Header.MemberId:x}"));
+        using var silent = new TcpListener(System.Net.IPAddress.Loopback, FreePorts.Take());
+        silent.Start();
+
+        // The URLs are sorted, so the silent one comes first.
+        var second = twoFaced.PeerUrl.Replace("127.0.0.1", "localhost", StringComparison.Ordinal);
+        await cluster.Ctl(asked).OkAsync("member", "update", ids[0], $"--peer-urls=http://{silent.LocalEndpoint},{second}");
+        await Task.Delay(TimeSpan.FromSeconds(6));
+        await frozen.SignalAsync("STOP");
+
+        await cluster.Ctl(asked).OkAsync("member", "remove", ids[1], "--command-timeout=15s");
+
+        await frozen.KillAsync();
+        Assert.Equal(2, (await asked.Client.MembersAsync()).Members.Count);
     }
 
     [Fact]
@@ -245,6 +325,28 @@ public sealed partial class StateSignalTests
         Assert.DoesNotContain("expire", doctor.Output + first.Server.Log, StringComparison.Ordinal);
         Assert.DoesNotContain(
             "\nnetcd_certificate_expiry", await Onlooker.GetAsync($"{first.ClientUrl}/metrics", read: static (_, text) => text), StringComparison.Ordinal);
+    }
+
+    // The client has no certificate, which in TLS 1.3 the server can only refuse after the client's handshake has ended.
+    private static async Task ShakeHandsAsync(EtcdCluster cluster, ManagedMember member)
+    {
+        using var socket = new TcpClient();
+        await socket.ConnectAsync("127.0.0.1", new Uri(member.ClientUrl).Port);
+        await using var tls = new SslStream(socket.GetStream());
+        using var authority = X509CertificateLoader.LoadCertificateFromFile(cluster.ClientFlags.Single(IsAuthority).Split('=', 2)[1]);
+        await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = "127.0.0.1",
+            ApplicationProtocols = [SslApplicationProtocol.Http2],
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                CustomTrustStore = { authority },
+                RevocationMode = X509RevocationMode.NoCheck,
+            },
+        });
+
+        static bool IsAuthority(string flag) => flag.StartsWith("--cacert=", StringComparison.Ordinal);
     }
 
     [GeneratedRegex("run: etcdutl ([^\"]+)\"", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

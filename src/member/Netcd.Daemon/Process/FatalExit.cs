@@ -36,8 +36,11 @@ internal static class FatalExit
         Environment.Exit(failure is LostLogException ? ExitPanic : ExitFailure);
     }
 
-    // Only the first error is written, because later ones follow from it.
-    private static void LeaveError(Exception failure)
+    /// <summary>
+    /// Does nothing before the member has been opened once. Only the first error is written, because later ones follow
+    /// from it.
+    /// </summary>
+    public static void LeaveError(Exception failure)
     {
         try
         {

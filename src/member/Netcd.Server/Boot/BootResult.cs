@@ -30,6 +30,9 @@ internal sealed record BootResult(
     /// <summary>Whether etcd needs a new snapshot: the present one has no file, or the wrong voters.</summary>
     public bool NeedsSnapshot { get; init; }
 
+    /// <summary>Whether a restore has written that snapshot. Its term is 1, which no leader ever has.</summary>
+    public bool BeginsAtRestore => Snapshot.Metadata.Term == new Term(1);
+
     /// <inheritdoc cref="RaftOptions.LostEntries"/>
     public LostEntries? LostEntries { get; init; }
 

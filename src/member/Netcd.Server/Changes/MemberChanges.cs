@@ -48,13 +48,11 @@ public sealed class MemberChanges
     {
         var urls = ClusterIdentity.Sorted(peerUrls);
         var member = new ClusterMember(NewMemberId(urls), string.Empty, urls, [], isLearner);
-        if (_core.Options.StrictReconfigCheck)
+        var refusal = await CheckQuorumAsync(
+            basis, removed: null, unfit => _reconfiguration.MayAdd(MembersOf(basis), isLearner, unfit));
+        if (refusal != Refusal.None)
         {
-            var unfit = await FindUnfitAsync(basis, removed: null);
-            if (_reconfiguration.MayAdd(MembersOf(basis), isLearner, unfit) is not Refusal.None and var refusal)
-            {
-                return Reject("add", refusal);
-            }
+            return Reject("add", refusal);
         }
 
         var adding = isLearner
@@ -80,16 +78,11 @@ public sealed class MemberChanges
             return MemberChange.Refused(Refusal.MemberNotEnoughStarted);
         }
 
-        if (_core.Options.StrictReconfigCheck)
-        {
-            var unfit = await FindUnfitAsync(basis, removed: id);
-            if (_reconfiguration.MayRemove(MembersOf(basis), id, unfit) is not Refusal.None and var refusal)
-            {
-                return Reject("remove", refusal);
-            }
-        }
-
-        return await _attempts.ProposeAsync(ConfChangeType.RemoveNode, id, [], basis, cancellation);
+        var refusal = await CheckQuorumAsync(
+            basis, removed: id, unfit => _reconfiguration.MayRemove(MembersOf(basis), id, unfit));
+        return refusal != Refusal.None
+            ? Reject("remove", refusal)
+            : await _attempts.ProposeAsync(ConfChangeType.RemoveNode, id, [], basis, cancellation);
     });
 
     public Task<MemberChange> UpdateAsync(
@@ -153,28 +146,46 @@ public sealed class MemberChanges
     }
 
     // etcd counts every connected member, because one that cannot take part has exited. Ours may still be connected.
-    private async Task<MemberId[]> FindUnfitAsync(ConfState basis, MemberId? removed)
+    // So the voters are asked, but only until enough of them have answered.
+    private async Task<Refusal> CheckQuorumAsync(ConfState basis, MemberId? removed, Func<MemberId[], Refusal> check)
     {
-        if (_core.Options is not { Transport: { } transport, PeerClient: not null })
+        if (!_core.Options.StrictReconfigCheck)
         {
-            return [];
+            return Refusal.None;
         }
 
-        var asked = _core.Cluster.Members
-            .Where(member => basis.Voters.Contains(member.Id) && transport.ActiveSince(member.Id) is not null).ToList();
-        var standings = await Task.WhenAll(asked.Select(_peers.StandingAsync));
-        var voters = asked.Select((member, i) => (member.Id, Standing: standings[i])).ToList();
+        var refusal = check([]);
+        if (refusal != Refusal.None || _core.Options is not { Transport: { } transport, PeerClient: not null })
+        {
+            return refusal;
+        }
 
+        var open = _core.Cluster.Members
+            .Where(member => basis.Voters.Contains(member.Id) && transport.ActiveSince(member.Id) is not null)
+            .Select(async member => (member.Id, Standing: await _peers.StandingAsync(member))).ToList();
+        var answers = new List<(MemberId Id, LeaderStanding? Standing)>();
+        while ((refusal = check(UnfitOf(basis, answers, removed))) != Refusal.None && open.Count > 0)
+        {
+            var answered = await Task.WhenAny(open);
+            open.Remove(answered);
+            answers.Add(await answered);
+        }
+
+        return refusal;
+    }
+
+    // The other voters that have not said that they are fit.
+    private MemberId[] UnfitOf(
+        ConfState basis, List<(MemberId Id, LeaderStanding? Standing)> answers, MemberId? removed)
+    {
         // A member in quarantine stores the log, so it counts for the changes that its repair may need. It cannot stand
         // in for a member that has the data.
         var losesCopy = removed is not null
-            && !voters.Exists(voter => voter.Id == removed && voter.Standing is { IsQuarantined: true });
-        return
-        [
-            .. from voter in voters
-               where voter.Standing is not { } known || known.IsUnfit || (known.IsQuarantined && losesCopy)
-               select voter.Id,
-        ];
+            && !answers.Exists(voter => voter.Id == removed && voter.Standing is { IsQuarantined: true });
+        var fit = from voter in answers
+                  where voter.Standing is { IsUnfit: false } known && !(known.IsQuarantined && losesCopy)
+                  select voter.Id;
+        return [.. basis.Voters.Except([_core.Id, .. fit])];
     }
 
     // Raft decides who votes. A learner may not be listed as one after an update through etcd.

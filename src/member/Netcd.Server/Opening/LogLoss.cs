@@ -23,6 +23,10 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
 
     internal const string ReportedReason = "a leader has counted on entries that this data directory lacks";
 
+    // Nothing on the disk tells such a rollback from a wrong volume.
+    private const string RollbackAdvice =
+        "if all members are to go back to older copies of their data, stop them all, and delete member/lost-entries";
+
     private LossMark? _mark;
     private string _reason = "an earlier run has found the loss";
 
@@ -62,10 +66,12 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
             throw fatal.ToException();
         }
 
-        // The files are from before the cluster grew. The member would lead a second cluster with the same ID.
-        if (isAlone && stored.Loss is { Entries: { IsReported: true } reported })
+        // The files are from before the cluster grew. The member would lead a second cluster with the same ID. A longer
+        // log has gone on under etcd, which leaves the mark in place.
+        if (isAlone && stored.Loss is { Entries: { IsReported: true } reported } && last < reported.Index)
         {
-            throw new MemberStartException(LostLogException.TextOf(reported.Index, last, options.Name));
+            throw new MemberStartException(
+                $"{LostLogException.TextOf(reported.Index, last, options.Name)} (or, {RollbackAdvice})");
         }
 
         // It would skip new writes up to the database's entry.
@@ -138,7 +144,12 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
             Log(RaftLogLevel.Warning, TornMessage, "path", layout.Wal);
         }
 
-        if (_mark is not null)
+        if (_reason == ReportedReason)
+        {
+            options.Log?.Log(
+                RaftLogLevel.Error, AbstainingMessage, new("reason", _reason), new("advice", RollbackAdvice));
+        }
+        else if (_mark is not null)
         {
             Log(RaftLogLevel.Error, AbstainingMessage, "reason", _reason);
         }

@@ -73,23 +73,32 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
         ClusterMember member, Func<IPeerClient, string, CancellationToken, Task<T?>> question)
         where T : struct
     {
-        foreach (var url in member.PeerUrls)
+        // All URLs at once, because a silent one would use up the time of the caller.
+        var open = member.PeerUrls.Select(AskUrlAsync).ToList();
+        while (open.Count > 0)
         {
-            using var limit = new CancellationTokenSource(timeout, time);
-            try
+            var answered = await Task.WhenAny(open);
+            open.Remove(answered);
+            if (await answered is { } answer)
             {
-                if (peers is not null && await question(peers, url, limit.Token) is { } answer)
-                {
-                    return answer;
-                }
-            }
-            catch (OperationCanceledException)
-            {
-                // The next URL may answer.
+                return answer;
             }
         }
 
         return null;
+
+        async Task<T?> AskUrlAsync(string url)
+        {
+            using var limit = new CancellationTokenSource(timeout, time);
+            try
+            {
+                return peers is null ? null : await question(peers, url, limit.Token);
+            }
+            catch (OperationCanceledException)
+            {
+                return null;
+            }
+        }
     }
 
     /// <param name="IsLearner">Whether the member is listed as a learner.</param>

@@ -124,8 +124,10 @@ internal sealed class ConnectionStarter(
             }
         }
 
-        var prefersHttp1 = listener.AdmitsHttp2 is not (null or { IsCompletedSuccessfully: true, Result: true });
-        using var handshake = new TlsHandshake(connection, server, patience, prefersHttp1);
+        var admission = listener.AdmitsHttp2 is { IsCompletedSuccessfully: true, Result: true }
+            ? null
+            : listener.AdmitsHttp2;
+        using var handshake = new TlsHandshake(connection, server, patience, admission);
         if (!await handshake.RunAsync(listener, logger))
         {
             return WireProtocol.Closed;

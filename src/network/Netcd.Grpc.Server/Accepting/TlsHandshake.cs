@@ -12,18 +12,19 @@ using Netcd.Tls.Serving;
 namespace Netcd.Grpc.Server.Accepting;
 
 /// <summary>Passes the bytes of a TLS handshake between a connection and <see cref="ServerHandshake"/>.</summary>
-internal sealed class TlsHandshake(PolledConnection connection, TlsServer server, Patience patience, bool prefersHttp1)
-    : IDisposable
+/// <remarks><c>admission</c> is <see cref="ListenerOptions.AdmitsHttp2"/>, or null if that is true already.</remarks>
+internal sealed class TlsHandshake(
+    PolledConnection connection, TlsServer server, Patience patience, Task<bool>? admission) : IDisposable
 {
     private const string Closed = "EOF";
     private const string Reset = "read: connection reset by peer";
 
-    private readonly ServerHandshake _handshake = new(server) { PrefersHttp1 = prefersHttp1 };
+    private readonly ServerHandshake _handshake = new(server) { PrefersHttp1 = admission is not null };
 
     /// <summary>
     /// Performs the handshake, turns on encryption, and sets the <see cref="PeerIdentity"/> and Kestrel's TLS features
-    /// on the connection. Returns false if the handshake failed, which has then been logged. It starts and ends while
-    /// the client's time is counted.
+    /// on the connection. Returns false if the client is not admitted, or if the handshake failed, which has then been
+    /// logged. It starts and ends while the client's time is counted.
     /// </summary>
     public async Task<bool> RunAsync(ListenerOptions listener, ILogger logger)
     {
@@ -35,7 +36,12 @@ internal sealed class TlsHandshake(PolledConnection connection, TlsServer server
                 throw new AuthenticationException(first == WireProtocol.Closed ? Closed : TlsErrorText.NotTls);
             }
 
-            await ExchangeAsync();
+            if (!await ExchangeAsync())
+            {
+                connection.Abort();
+                return false;
+            }
+
             if (listener.ClientSan is { } san && _handshake.Client is { } client
                 && await san.RefuseAsync(client.Certificate, connection.RemoteEndPoint, patience.Token) is { } wrong)
             {
@@ -66,7 +72,7 @@ internal sealed class TlsHandshake(PolledConnection connection, TlsServer server
     };
 
     // What the client sends after the handshake stays in the transport. After a failure, the alert is not flushed yet.
-    private async Task ExchangeAsync()
+    private async Task<bool> ExchangeAsync()
     {
         var work = new HandshakeWork(server.Turns, patience);
         var input = connection.Transport.Input;
@@ -88,8 +94,30 @@ internal sealed class TlsHandshake(PolledConnection connection, TlsServer server
                 work.Rest();
             }
 
+            if (!await IsAdmittedAsync())
+            {
+                return false;
+            }
+
             await connection.Transport.Output.FlushAsync(patience.Token);
         }
+
+        return true;
+    }
+
+    // Some gRPC clients take a finished handshake for a server that is ready.
+    private async ValueTask<bool> IsAdmittedAsync()
+    {
+        if (admission is null || !_handshake.HasSelectedHttp2)
+        {
+            return true;
+        }
+
+        patience.End();
+        await ((Task)admission.WaitAsync(connection.ConnectionClosed))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        patience.Begin();
+        return admission is { IsCompletedSuccessfully: true, Result: true };
     }
 
     private bool Step(ReadOnlySequence<byte> received)

@@ -18,6 +18,9 @@ public sealed class ServerHandshake(TlsServer server) : IDisposable
     /// <summary>Whether <see cref="Step"/> has been called.</summary>
     public bool HasBegun => _clients is not null;
 
+    /// <summary>Whether ALPN has selected HTTP/2. That is known before the server sends anything.</summary>
+    public bool HasSelectedHttp2 => _session?.ApplicationProtocol() is [(byte)'h', (byte)'2'];
+
     /// <summary>The client, after its certificate has been verified.</summary>
     public VerifiedClient? Client { get; private set; }
 

@@ -26,8 +26,14 @@ internal static class StartErrors
     ];
 
     /// <summary>Returns null for an exception that files cannot cause.</summary>
-    internal static StartObstacle? Classify(Exception problem, DataLayout layout) =>
-        KindOf(problem, layout) is { } kind ? new StartObstacle(kind, problem.Message) : null;
+    internal static StartObstacle? Classify(Exception problem, DataLayout layout) => KindOf(problem, layout) switch
+    {
+        null => null,
+
+        // The refusal has a command with the member's name, which the trial does not know.
+        ObstacleKind.Outdated => new StartObstacle(ObstacleKind.Outdated, LogLoss.ReportedReason),
+        { } kind => new StartObstacle(kind, problem.Message),
+    };
 
     private static ObstacleKind? KindOf(Exception problem, DataLayout layout) => problem switch
     {

@@ -75,6 +75,8 @@ internal static class ConfigurationText
             Wants=network-online.target
             After=network-online.target
             StartLimitIntervalSec=0
+            # Other units and the boot wait no longer than this for the member, which then goes on starting.
+            JobRunningTimeoutSec=120s
 
             [Service]
             # The member is ready when its cluster has a leader, so it may wait long for the others.

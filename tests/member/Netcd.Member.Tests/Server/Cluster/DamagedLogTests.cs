@@ -89,6 +89,23 @@ public sealed class DamagedLogTests
         Assert.True(disk.FileExists(Mark));
     }
 
+    // etcd ignores the mark, and leaves it in place when it has caught up.
+    [Fact]
+    public void The_only_voter_starts_if_its_log_has_grown_beyond_the_reported_loss()
+    {
+        using var cluster = TestCluster.Found(1);
+        Write(cluster);
+        var last = cluster[0].Member.CommittedIndex;
+        var disk = End(cluster, 0, isOrderly: true);
+        new LossMark(new Term(2), new LostEntries(new Term(2), last, IsReported: true)).Write(disk, Layout);
+
+        cluster.Start(0, disk);
+
+        cluster.Until(() => cluster[0].Member.State.IsServing);
+        Assert.Equal(Refusal.None, cluster.Put(0, "later", "value").Refusal);
+        Assert.False(disk.FileExists(Mark));
+    }
+
     [Fact]
     public void A_member_that_has_begun_to_stop_does_not_count_as_healthy_for_a_removal()
     {
