@@ -52,6 +52,15 @@ public interface IDiskFile : IDisposable
     }
 
     /// <summary>
+    /// Drops synced bytes from the page cache, so that the next read gets them from the device. This is a hint, and
+    /// never fails. The system keeps pages that are mapped, and units of the cache that lie partly outside the range.
+    /// </summary>
+    void DropCache(long offset, long length)
+    {
+        // Not every system offers that.
+    }
+
+    /// <summary>
     /// fdatasync: once this returns, all data written before it and the file's length survive a power failure. If it
     /// fails, nobody knows what reached the disk: the caller must stop and never retry.
     /// </summary>

@@ -68,6 +68,8 @@ internal sealed class RealDiskFile(string path, FileDescriptor descriptor, bool 
 
     public void WaitForWrites(long offset, long length) => descriptor.WaitForWrites(offset, length);
 
+    public void DropCache(long offset, long length) => descriptor.DropCache(offset, length);
+
     public void SyncData() => descriptor.SyncData();
 
     public void NoteRename(string path) => Path = descriptor.Path = path;

@@ -50,6 +50,14 @@ internal sealed class DatabaseFile
             }
 
             metas = MetaReader.Read(file);
+            if (!options.ReadOnly)
+            {
+                // The next commits reuse pages of the state before this one, so this meta must be on the disk first.
+                // Its pages were synced before it was written.
+                CachedBytes.Rewrite(file, 0, 2L * metas.Active.PageSizeBytes);
+                file.SyncData();
+            }
+
             return new DatabaseFile(disk, file, options);
         }
         catch

@@ -41,6 +41,12 @@ internal sealed class LogReplay(WalSnapshot start)
     /// <summary>End of the valid records in the segment that was read last.</summary>
     internal long Offset { get; private set; }
 
+    /// <summary>
+    /// An offset in the segment that was read last, before which everything is known to be synced. A state ends a
+    /// batch, unless a snapshot follows it. A batch with entries is synced before the next one is written.
+    /// </summary>
+    internal long SyncedOffset { get; private set; }
+
     /// <summary>Whether anything but zeros follows the records. Known after <see cref="ReadTail"/>.</summary>
     internal bool HasTail { get; private set; }
 
@@ -68,9 +74,17 @@ internal sealed class LogReplay(WalSnapshot start)
     internal void Read(Segment segment, bool isLast)
     {
         var reader = new SegmentReader(segment.File, isLast, Crc);
-        _hasHead = false;
+        (_hasHead, SyncedOffset) = (false, 0);
+        var (entriesEnd, before) = (0L, RecordType.Crc);
         while (reader.Next() == RecordStep.Record)
         {
+            if (before == RecordType.State && reader.Type != RecordType.Snapshot)
+            {
+                SyncedOffset = entriesEnd;
+            }
+
+            before = reader.Type;
+            entriesEnd = before == RecordType.Entry ? reader.Offset : entriesEnd;
             if (reader.WrongLength is { } wrong)
             {
                 _wrongLengths.Add(wrong);

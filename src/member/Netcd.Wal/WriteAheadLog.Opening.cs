@@ -203,7 +203,9 @@ public sealed partial class WriteAheadLog
             BrokenCopy.Keep(disk, directory, segments[^1]);
         }
 
-        // After a crash, some of this may be in the page cache only. Sync it before anything depends on it.
+        // After a crash or a failed sync, some of this may be in the page cache only. Sync it before anything depends
+        // on it.
+        CachedBytes.Rewrite(segments[^1].File, replay.SyncedOffset, replay.Offset - replay.SyncedOffset);
         segments[^1].ZeroToEnd(replay.Offset, options.SegmentSizeBytes);
         return new WriteAheadLog(disk, directory, options, segments, replay, content.Metadata.ToArray());
     }

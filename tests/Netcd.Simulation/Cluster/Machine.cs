@@ -95,13 +95,9 @@ internal sealed class Machine(World world, int index, Prng prng)
         {
             ReplaceDisk(prng.Percent(20) ? Disk.CrashKeepNothing() : Disk.Crash(prng));
         }
-        else if (Disk.Failures > 0)
-        {
-            // After a failed sync, the cache shows data that the disk lacks. Only a restart of the machine is safe.
-            ReplaceDisk(Disk.Kill());
-        }
         else
         {
+            world.Tally.Add("restarts after a failure of the disk", Disk.Failures > 0 ? 1 : 0);
             Disk.ForgetProcess();
         }
 
@@ -166,6 +162,12 @@ internal sealed class Machine(World world, int index, Prng prng)
 
         world.LogDamages.BeforeStart(this);
         world.DatabaseDamages.BeforeStart(this);
+        Disk.Chance = prng.Percent(50) ? prng.Fork() : null;
+        if (prng.Percent(20))
+        {
+            Disk.Evict(prng);
+        }
+
         HasPower = true;
         world.Network.PoweredOn(this);
         Run = new MemberRun(world, this, prng.Fork());

@@ -165,6 +165,9 @@ internal sealed class FaultInjector(World world, Prng prng)
                 machine.Disk.IsFull = true;
                 After(time, () => machine.Disk.IsFull = false);
                 break;
+            case FaultKind.Eviction:
+                machine.Disk.Evict(prng.Percent(50) ? prng : null);
+                break;
             case FaultKind.Reset:
                 world.Network.Reset(machine, prng.Pick([30, 100]));
                 Disturb(kind, machine, prng.Percent(50) ? time / 4 : TimeSpan.Zero);

@@ -44,6 +44,9 @@ internal enum FaultKind
 
     DiskFull,
 
+    /// <summary>The page cache drops clean blocks, so that reads show what the medium has.</summary>
+    Eviction,
+
     /// <summary>No packets pass between two groups of machines, or one link.</summary>
     Partition,
 

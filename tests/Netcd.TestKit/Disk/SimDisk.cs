@@ -5,8 +5,9 @@ namespace Netcd.TestKit.Disk;
 
 /// <summary>
 /// A simulated disk in memory, with a page cache. Reads see every write immediately. After a power cut, only synced
-/// data and any subset of the other changes remain, torn at 512-byte sectors. Tests plan failures and power cuts by the
-/// number of a call, so that they can try every call. Thread-safe.
+/// data and any subset of the other changes remain, torn at 512-byte sectors. The cache hides a failed sync and damage
+/// to the medium until it drops those blocks. Tests plan failures and power cuts by the number of a call, so that they
+/// can try every call. Thread-safe.
 /// </summary>
 public sealed class SimDisk : IDisk
 {
@@ -28,6 +29,9 @@ public sealed class SimDisk : IDisk
     /// <summary>Number of calls so far that changed or synced the disk. The power can fail at each of them.</summary>
     public int Changes { get; private set; }
 
+    /// <summary>Number of bytes in all successful writes.</summary>
+    public long BytesWritten { get; internal set; }
+
     /// <summary>Whether <see cref="CutPowerAtChange"/> has cut the power.</summary>
     public bool IsOff => Volatile.Read(ref _off);
 
@@ -46,7 +50,10 @@ public sealed class SimDisk : IDisk
     /// <summary>Gets the offset and the length of each <see cref="IDiskFile.WaitForWrites"/>. It may throw.</summary>
     public Action<long, long>? OnWaitForWrites { get; set; }
 
-    /// <summary>Number of calls that have failed as planned, or because the disk was full.</summary>
+    /// <summary>Chooses the sectors that a failed sync has written. If null, it has written none.</summary>
+    public Prng? Chance { get; set; }
+
+    /// <summary>Number of calls that have failed since the last <see cref="ForgetProcess"/>.</summary>
     public int Failures { get; private set; }
 
     // Guards everything reachable from this disk.
@@ -75,8 +82,8 @@ public sealed class SimDisk : IDisk
 
     /// <summary>
     /// Makes the <paramref name="number"/>-th call from now on (1 is the next) of this kind fail with an error number
-    /// (28 no space, 5 input/output error). A failing write writes about its first half; a failing sync loses the data
-    /// that it should have synced.
+    /// (28 no space, 5 input/output error). A failing write writes about its first half; a failing sync leaves its data
+    /// in the cache only.
     /// </summary>
     public void FailCall(SimCall call, int number, int error)
     {
@@ -117,7 +124,7 @@ public sealed class SimDisk : IDisk
     /// <summary>Returns the disk after a power cut that only synced data survives.</summary>
     public SimDisk CrashKeepNothing() => AfterCut(CutChoice.Nothing);
 
-    /// <summary>Returns the disk after the process was killed, with everything written and without locks.</summary>
+    /// <summary>Returns a sound disk without locks, which has durably what a killed process has left in the cache.</summary>
     public SimDisk Kill() => AfterCut(CutChoice.Everything);
 
     /// <summary>Lists the names that any power cut would leave, in order. It is not counted, and never fails.</summary>
@@ -149,6 +156,36 @@ public sealed class SimDisk : IDisk
         }
     }
 
+    /// <summary>Changes bytes of a file on the medium only. The cache hides that until it drops them.</summary>
+    public void DamageMedium(string path, long offset, ReadOnlySpan<byte> bytes)
+    {
+        lock (Gate)
+        {
+            (Find(path) as SimFileNode ?? throw Missing("damage", path)).Damage(offset, bytes);
+        }
+    }
+
+    /// <summary>Makes the block with a byte unreadable until it is written. The cache hides that until it drops it.</summary>
+    public void BreakBlock(string path, long offset)
+    {
+        lock (Gate)
+        {
+            (Find(path) as SimFileNode ?? throw Missing("break", path)).Break(offset);
+        }
+    }
+
+    /// <summary>Drops the clean blocks of all files from the cache: a seeded half of them, or all.</summary>
+    public void Evict(Prng? prng = null)
+    {
+        lock (Gate)
+        {
+            foreach (var file in Files(_root))
+            {
+                file.Evict(0, long.MaxValue, prng is null ? CutChoice.Everything : CutChoice.Seeded(prng));
+            }
+        }
+    }
+
     /// <summary>
     /// Frees the locks of a process that was killed, and forgets the planned faults. Unlike <see cref="Kill"/>, it keeps
     /// unsynced data unsynced: the next process reads it, and a power cut can still lose it.
@@ -158,8 +195,8 @@ public sealed class SimDisk : IDisk
         lock (Gate)
         {
             ForgetFaults();
-            _off = false;
-            Unlock(_root);
+            (_off, Failures) = (false, 0);
+            Files(_root).ToList().ForEach(static file => file.UnlockAll());
             OpenFiles.Clear();
         }
     }
@@ -385,20 +422,21 @@ public sealed class SimDisk : IDisk
         }
     }
 
+    /// <summary>Counts a failed read, and returns its error. The caller must hold the gate.</summary>
+    internal IOException Unreadable(string path)
+    {
+        Failures++;
+        return new IOException($"read {path}: input/output error", 5);
+    }
+
     /// <summary>The caller must hold the gate.</summary>
     internal bool IsOrphan(SimFileNode file) => ReportsOrphans && file.Openers.Count == 1 && !Contains(_root, file);
 
     private static bool Contains(SimNode node, SimFileNode file) =>
         node == file || (node is SimDirectoryNode directory && directory.Names.Values.Any(inner => Contains(inner, file)));
 
-    private static void Unlock(SimNode node)
-    {
-        (node as SimFileNode)?.UnlockAll();
-        foreach (var inner in (node as SimDirectoryNode)?.Names.Values.AsEnumerable() ?? [])
-        {
-            Unlock(inner);
-        }
-    }
+    private static IEnumerable<SimFileNode> Files(SimNode node) =>
+        node is SimDirectoryNode directory ? directory.Names.Values.SelectMany(Files) : [(SimFileNode)node];
 
     private static FileNotFoundException Missing(string call, string path) =>
         new($"{call} {path}: no such file or directory", path) { HResult = 2 };

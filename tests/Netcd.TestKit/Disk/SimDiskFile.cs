@@ -44,7 +44,7 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
         lock (disk.Gate)
         {
             Enter(SimCall.Read);
-            return node.Content.Read(offset, buffer);
+            return node.CanRead(offset, buffer.Length) ? node.Content.Read(offset, buffer) : throw disk.Unreadable(Path);
         }
     }
 
@@ -79,6 +79,7 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
             }
 
             node.Write(offset, data);
+            disk.BytesWritten += data.Length;
         }
     }
 
@@ -111,6 +112,14 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
         // Nothing to do, because a simulated crash decides which unsynced data has reached the disk.
     }
 
+    public void DropCache(long offset, long length)
+    {
+        lock (disk.Gate)
+        {
+            node.Evict(offset, length, CutChoice.Everything);
+        }
+    }
+
     public void WaitForWrites(long offset, long length) => disk.OnWaitForWrites?.Invoke(offset, length);
 
     public void SyncData()
@@ -124,7 +133,7 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
             }
             catch (IOException failure) when (failure is not PowerCutException)
             {
-                node.LoseUnsynced();
+                node.FailSync(disk.Chance is { } prng ? CutChoice.Seeded(prng) : CutChoice.Nothing);
                 throw;
             }
 

@@ -3,16 +3,25 @@ using Netcd.Disk;
 namespace Netcd.TestKit.Disk;
 
 /// <summary>
-/// A file with the content that programs see, the synced content, and the pending changes between them in order.
+/// A file with the content of the page cache, which programs see, the content of the medium, and the pending changes
+/// between them in order. As in Linux, a clean block of the cache can differ from the medium until it is evicted.
 /// </summary>
 internal sealed class SimFileNode : SimNode
 {
+    internal const int BlockBytes = 4096;
+
     private const int SectorBytes = 512;
 
     private static readonly byte[] Zeros = new byte[SectorBytes];
 
     private readonly SparseBytes _synced;
     private readonly List<PendingChange> _pending = [];
+
+    // The blocks that may differ from the medium, although no change to them is pending.
+    private readonly SortedSet<long> _stale = [];
+
+    // The blocks that the medium cannot read. The cache still has those that are also stale.
+    private readonly SortedSet<long> _unreadable = [];
     private readonly Dictionary<DiskLock, SimDiskFile> _locks = [];
     private readonly HashSet<SimDiskFile> _sharers = [];
 
@@ -47,25 +56,72 @@ internal sealed class SimFileNode : SimNode
 
         _pending.Add(PendingChange.Write(offset, data));
         Content.Write(offset, data);
+
+        // Linux writes whole blocks, and a device replaces a bad sector when it is written.
+        foreach (var block in Among(_stale, offset, data.Length))
+        {
+            var whole = new byte[BlockBytes];
+            _pending.Add(PendingChange.Write(block * BlockBytes, whole.AsSpan(0, Content.Read(block * BlockBytes, whole))));
+            _stale.Remove(block);
+        }
+
+        _unreadable.ExceptWith(Among(_unreadable, offset, data.Length));
     }
 
     internal void SetLength(long length)
     {
         _pending.Add(PendingChange.NewLength(length));
         Content.SetLength(length);
+        _stale.RemoveWhere(block => block * BlockBytes >= length);
+        _unreadable.RemoveWhere(block => block * BlockBytes >= length);
     }
 
     internal void Sync()
     {
-        Apply(_synced, CutChoice.Everything);
+        Apply(_synced, CutChoice.Everything, lengths: int.MaxValue);
         _pending.Clear();
     }
 
     /// <summary>
-    /// Simulates a failed sync. As in Linux, the dirty pages become clean without reaching the disk, so that no later
-    /// sync writes them.
+    /// Simulates a failed sync. As in Linux, all dirty blocks become clean and stay in the cache, whether or not they
+    /// have reached the medium. No later sync writes them. The journal keeps the length.
     /// </summary>
-    internal void LoseUnsynced() => _pending.Clear();
+    internal void FailSync(CutChoice written)
+    {
+        Apply(_synced, written, lengths: int.MaxValue);
+        _pending.Where(static change => !change.IsLength).ToList().ForEach(change => MakeStale(change.Offset, change.Length));
+        _pending.Clear();
+    }
+
+    /// <summary>Changes the medium beneath the cache.</summary>
+    internal void Damage(long offset, ReadOnlySpan<byte> bytes)
+    {
+        _synced.Write(offset, bytes, _synced.Length);
+        MakeStale(offset, bytes.Length);
+    }
+
+    /// <summary>Makes a block of the medium unreadable, beneath the cache.</summary>
+    internal void Break(long offset)
+    {
+        _unreadable.Add(offset / BlockBytes);
+        MakeStale(offset, 1);
+    }
+
+    /// <summary>Drops clean blocks from the cache, so that reads show the medium.</summary>
+    internal void Evict(long offset, long length, CutChoice choice)
+    {
+        foreach (var block in Among(_stale, offset, length).Where(block => !IsDirty(block) && choice.Keep()))
+        {
+            var whole = new byte[BlockBytes];
+            _synced.Read(block * BlockBytes, whole);
+            Content.Write(block * BlockBytes, whole, Content.Length);
+            _stale.Remove(block);
+        }
+    }
+
+    /// <summary>Whether a read of these bytes succeeds, through the cache or past it.</summary>
+    internal bool CanRead(long offset, long length, bool usesCache = true) => _unreadable.Count == 0
+        || Among(_unreadable, offset, length).TrueForAll(block => usesCache && _stale.Contains(block));
 
     internal bool TryLock(DiskLock kind, SimDiskFile holder)
     {
@@ -115,16 +171,37 @@ internal sealed class SimFileNode : SimNode
 
     protected override SimNode MakeSurvivor(CutChoice choice, Dictionary<SimNode, SimNode> survivors)
     {
+        if (choice == CutChoice.Everything)
+        {
+            return new SimFileNode(Content.Clone());
+        }
+
         var synced = _synced.Clone();
-        Apply(synced, choice);
-        return new SimFileNode(synced);
+        Apply(synced, choice, choice.Prefix(_pending.Count(static change => change.IsLength)));
+        var survivor = new SimFileNode(synced);
+        survivor._unreadable.UnionWith(_unreadable);
+        return survivor;
     }
+
+    private static List<long> Among(SortedSet<long> blocks, long offset, long length) => blocks.Count == 0 || length <= 0
+        ? []
+        : [.. blocks.GetViewBetween(offset / BlockBytes, (offset + length - 1) / BlockBytes)];
+
+    private void MakeStale(long offset, int length)
+    {
+        for (var block = offset / BlockBytes; block * BlockBytes < Math.Min(offset + length, Content.Length); block++)
+        {
+            _stale.Add(block);
+        }
+    }
+
+    private bool IsDirty(long block) => _pending.Exists(change =>
+        change.Offset < (block + 1) * BlockBytes && (change.IsLength || change.Offset + change.Length > block * BlockBytes));
 
     // Changes of the length are metadata and survive in order. Each sector of each write survives independently, and
     // later ones overwrite earlier ones. Any version of a sector since the last sync can therefore remain.
-    private void Apply(SparseBytes target, CutChoice choice)
+    private void Apply(SparseBytes target, CutChoice choice, int lengths)
     {
-        var lengths = choice.Prefix(_pending.Count(change => change.IsLength));
         foreach (var change in _pending)
         {
             if (change.IsLength)

@@ -181,6 +181,13 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
         }
     }
 
+    /// <inheritdoc cref="IDiskFile.DropCache"/>
+    internal void DropCache(long offset, long length)
+    {
+        using var use = new Use(this);
+        _ = NativeMethods.AdviseFile(use.Descriptor, offset, length, NativeMethods.NotNeeded);
+    }
+
     /// <summary>False if the device's blocks are larger than assumed. The data must then be written again.</summary>
     internal bool TryWriteDirect(long offset, ReadOnlySpan<byte> data)
     {

@@ -67,6 +67,8 @@ internal static partial class NativeMethods
     internal const int MapFixed = 0x10;
     internal const int MapAnonymous = 0x20;
     internal const int MapNoReserve = 0x4000;
+
+    // MADV_DONTNEED and POSIX_FADV_DONTNEED.
     internal const int NotNeeded = 4;
     internal const int MapFixedNoReplace = 0x100000;
     internal const nint MapFailed = -1;
@@ -117,6 +119,9 @@ internal static partial class NativeMethods
 
     [LibraryImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
     internal static partial int SyncRange(int file, long offset, long length, uint flags);
+
+    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
+    internal static partial int AdviseFile(int file, long offset, long length, int advice);
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     internal static partial int Sync(int file);

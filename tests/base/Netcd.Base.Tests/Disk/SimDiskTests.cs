@@ -123,7 +123,28 @@ public sealed class SimDiskTests
         disk.FailCall(SimCall.SyncData, 1, 5);
         Assert.Throws<IOException>(file.SyncData);
         file.SyncData();
-        Assert.Equal(string.Empty, Text(disk.CrashKeepNothing()));
+        Assert.Equal("once", Text(disk));
+        Assert.Equal(string.Empty, Text(disk.CrashKeepNothing()).Trim('\0'));
+        disk.Evict();
+        Assert.Equal(string.Empty, Text(disk).Trim('\0'));
+    }
+
+    [Fact]
+    public void The_cache_hides_damage_and_unreadable_blocks_until_it_drops_them()
+    {
+        var disk = NewDisk();
+        var file = disk.Open(Path, DiskOpenMode.Create);
+        file.Write(0, "once"u8);
+        file.SyncData();
+        disk.DamageMedium(Path, 0, "a"u8);
+        Assert.Equal("once", Text(disk));
+        file.DropCache(0, 4);
+        Assert.Equal("ance", Text(disk));
+
+        disk.BreakBlock(Path, 0);
+        Assert.Equal("ance", Text(disk));
+        disk.Evict();
+        Assert.Equal(5, Assert.Throws<IOException>(() => Text(disk)).HResult);
     }
 
     [Fact]

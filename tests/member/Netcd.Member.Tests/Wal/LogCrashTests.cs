@@ -69,6 +69,42 @@ public sealed class LogCrashTests
         }
     }
 
+    [Fact]
+    public void After_a_failed_sync_what_the_next_process_reads_survives_a_reboot()
+    {
+        var reference = new SimDisk();
+        Run(reference, new Acknowledged());
+        for (var number = 1; number <= reference.Calls(SimCall.SyncData); number++)
+        {
+            var disk = new SimDisk { Chance = number % 2 == 0 ? null : new Prng((ulong)number) };
+            disk.FailCall(SimCall.SyncData, number, 5);
+            var acknowledged = new Acknowledged();
+            Assert.Throws<IOException>(() => Run(disk, acknowledged));
+            disk.ForgetProcess();
+            Check(disk, acknowledged, $"sync {number}");
+        }
+    }
+
+    [Theory]
+    [InlineData(true, 1, 3)]
+    [InlineData(false, 10, 11)]
+    public void A_start_rewrites_only_what_may_be_unsynced(bool hasStates, int megabytesMin, int megabytesMax)
+    {
+        var disk = NewDisk();
+        using (var log = WriteAheadLog.Create(disk, WalPath, "meta"u8))
+        {
+            for (ulong index = 1; index <= 10; index++)
+            {
+                AppendAndPersist(log, hasStates ? NewState(index) : default, NewEntry(index, bytes: 1 << 20));
+            }
+        }
+
+        var before = disk.BytesWritten;
+        WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out _).Dispose();
+        Assert.InRange((disk.BytesWritten - before) >> 20, megabytesMin, megabytesMax - 1);
+        Assert.Equal(10, WriteAheadLog.Read(disk.CrashKeepNothing(), WalPath, WalSnapshot.Start).Entries.Count);
+    }
+
     private static int Run(SimDisk disk, Acknowledged acknowledged)
     {
         disk.CreateDirectory(SnapPath);
@@ -127,6 +163,7 @@ public sealed class LogCrashTests
                 ? WalSnapshot.Start
                 : new WalSnapshot(snapshot.Metadata.Index, snapshot.Metadata.Term);
             Assert.True(start.Index.Value >= acknowledged.Snapshot, $"{place}: snapshot {start.Index}");
+            LogIndex appended;
             using (var log = WriteAheadLog.Open(disk, WalPath, start, out var content, SmallSegments))
             {
                 var last = start.Index + (ulong)content.Entries.Count;
@@ -134,10 +171,11 @@ public sealed class LogCrashTests
                 Assert.True(content.State.Commit.Value + 1 >= acknowledged.LastIndex, $"{place}: {content.State}");
                 Assert.True(content.FoundSnapshot);
                 AppendAndPersist(log, NewState(last.Value), NewEntry(last.Value + 1));
+                appended = last.Next;
             }
 
             var again = WriteAheadLog.Read(disk.CrashKeepNothing(), WalPath, start);
-            Assert.True((start.Index + (ulong)again.Entries.Count).Value > acknowledged.LastIndex);
+            Assert.Equal(appended, start.Index + (ulong)again.Entries.Count);
         }
         catch (Exception failure) when (failure is not Xunit.Sdk.XunitException)
         {

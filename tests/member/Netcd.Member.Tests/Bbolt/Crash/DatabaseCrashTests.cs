@@ -107,6 +107,24 @@ public sealed class DatabaseCrashTests
         Assert.Equal(before, State(database));
     }
 
+    [Fact]
+    public void After_a_failed_sync_of_the_meta_what_the_next_process_reads_survives_a_reboot()
+    {
+        var disk = TestDatabase.NewDisk();
+        using (var database = TestDatabase.Open(disk))
+        {
+            Commit(database, 0);
+            disk.FailCall(SimCall.SyncData, 2, 5);
+            Assert.Throws<DatabaseFailedException>(() => Commit(database, 1));
+        }
+
+        disk.ForgetProcess();
+        using var restarted = TestDatabase.Open(disk);
+        Assert.Equal(StateAfter(2), State(restarted));
+        using var rebooted = TestDatabase.Open(disk.CrashKeepNothing());
+        Assert.Equal(StateAfter(2), State(rebooted));
+    }
+
     private static (string Last, string Attempted, bool IsFatal) RunWithFault(SimDisk disk)
     {
         var last = StateAfter(0);

@@ -58,7 +58,6 @@ public sealed class DatabaseScannerTests
 
         Assert.Equal(expected.Describe(), store.Describe());
         Assert.Equal(isFull ? 0 : 1, store.Disk.Failures);
-        store.Disk.ForgetFaults();
     }
 
     [Fact]
@@ -114,6 +113,7 @@ public sealed class DatabaseScannerTests
         var store = new CheckpointedStore(DiskWith(stored, Received), thresholdBytes: -1);
         prepare?.Invoke(store.Disk);
         var scanned = Scan(store.Disk, sent, prng, pieceBytesMax);
+        store.Disk.ForgetFaults();
         var backend = scanned.Open(store.Disk, Received, new BackendOptions(), static _ => { });
         new LeaseBucket(backend).RestoreInto(store.Lessor);
         store.Opened.Store.Replace(backend, scanned);
