@@ -52,6 +52,12 @@ public interface IDiskFile : IDisposable
     }
 
     /// <summary>
+    /// Does what <see cref="Read"/> does, but gets the bytes from the device, and leaves the page cache as it is. Null
+    /// if the file system cannot do that. <see cref="CachedBytes.ReadDevice"/> works on all.
+    /// </summary>
+    int? TryReadDevice(long offset, Span<byte> buffer) => null;
+
+    /// <summary>
     /// Drops synced bytes from the page cache, so that the next read gets them from the device. This is a hint, and
     /// never fails. The system keeps pages that are mapped, and units of the cache that lie partly outside the range.
     /// </summary>

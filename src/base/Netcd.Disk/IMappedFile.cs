@@ -41,6 +41,7 @@ public interface IMappedFile : IDisposable
     }
 
     /// <summary>Returns a bounds-checked span of the mapping, valid until this object is disposed.</summary>
+    /// <exception cref="Base.CorruptionException">The bytes have a <see cref="BadSector"/>.</exception>
     ReadOnlySpan<byte> Slice(long offset, int length);
 
     /// <summary>

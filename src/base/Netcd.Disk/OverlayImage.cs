@@ -17,7 +17,11 @@ internal sealed class OverlayImage : IFileImage
 
     private readonly string _path;
     private readonly AddressRange _range;
+    private readonly MapGuard _guard;
     private long _lengthBytes;
+
+    // The bytes after these are not the underlying file's.
+    private long _belowBytes;
 
     // Whole pages that may be used. Invariant: at least _lengthBytes.
     private long _mappedBytes;
@@ -37,7 +41,9 @@ internal sealed class OverlayImage : IFileImage
             CoverHoles(below, length);
         }
 
-        _lengthBytes = length;
+        _guard = new MapGuard( // It only loads bytes of a file below.
+            (offset, count) => _range.TryLoad(offset, count) ?? MapGuard.TryRead(below!.Read, offset, count));
+        _lengthBytes = _belowBytes = length;
         _mappedBytes = WholePages(length);
     }
 
@@ -50,7 +56,7 @@ internal sealed class OverlayImage : IFileImage
     public int Read(long offset, Span<byte> buffer)
     {
         var count = (int)Math.Clamp(LengthBytes - offset, 0, buffer.Length);
-        _range.Span(offset, count).CopyTo(buffer);
+        Loaded(offset, count).CopyTo(buffer);
         return count;
     }
 
@@ -61,7 +67,7 @@ internal sealed class OverlayImage : IFileImage
             SetLength(offset + data.Length);
         }
 
-        data.CopyTo(_range.WritableSpan(offset, data.Length));
+        data.CopyTo(Loaded(offset, data.Length));
     }
 
     public void SetLength(long length)
@@ -70,7 +76,8 @@ internal sealed class OverlayImage : IFileImage
         if (length < _lengthBytes)
         {
             // The truncated part must be zero if the file grows again.
-            _range.WritableSpan(length, (int)(pages - length)).Clear();
+            Loaded(length, (int)(pages - length)).Clear();
+            _belowBytes = Math.Min(_belowBytes, length);
             if (pages < _mappedBytes)
             {
                 _range.MapZeros(_path, pages, _mappedBytes - pages);
@@ -90,7 +97,10 @@ internal sealed class OverlayImage : IFileImage
         Volatile.Write(ref _lengthBytes, length);
     }
 
-    public ReadOnlySpan<byte> Span(long offset, int length) => _range.Span(offset, length);
+    public ReadOnlySpan<byte> Span(long offset, int length) =>
+        _guard.FindBad(offset, length, _belowBytes) is >= 0 and var bad
+            ? throw BadSector.At(_path, bad)
+            : _range.Span(offset, length);
 
     public void Prefetch(long offset, int length) => _range.Prefetch(offset, length);
 
@@ -98,9 +108,15 @@ internal sealed class OverlayImage : IFileImage
 
     public void Dispose()
     {
+        _guard.Dispose();
         _range.Dispose();
         Below?.Dispose();
     }
+
+    // A write reads the page too, to copy it.
+    private Span<byte> Loaded(long offset, int length) => _guard.FindBad(offset, length, _belowBytes) < 0
+        ? _range.WritableSpan(offset, length)
+        : throw BadSector.ReadError(_path);
 
     // tmpfs allocates a page of a hole when a mapping touches it, even a private one. If it is full, the process dies
     // of SIGBUS. The last holes matter most, because a database grows into them.

@@ -68,6 +68,8 @@ internal sealed class RealDiskFile(string path, FileDescriptor descriptor, bool 
 
     public void WaitForWrites(long offset, long length) => descriptor.WaitForWrites(offset, length);
 
+    public int? TryReadDevice(long offset, Span<byte> buffer) => DirectRead.TryRun(descriptor, offset, buffer);
+
     public void DropCache(long offset, long length) => descriptor.DropCache(offset, length);
 
     public void SyncData() => descriptor.SyncData();

@@ -12,6 +12,7 @@ internal sealed class RealMappedFile : IMappedFile
 {
     private readonly RealDiskFile _file;
     private readonly AddressRange _range;
+    private readonly MapGuard _guard;
 
     // Invariant: only grows; written by Grow under _growing, read by every Slice.
     private long _mappedBytes;
@@ -25,13 +26,15 @@ internal sealed class RealMappedFile : IMappedFile
         _file = file;
         ReservedBytes = reserveBytes;
         _range = new AddressRange(reserveBytes);
+        _guard = new MapGuard(
+            (offset, length) => _range.TryLoad(offset, length) ?? MapGuard.TryRead(file.Read, offset, length));
         try
         {
             Grow(file.Length);
         }
         catch
         {
-            _range.Dispose();
+            Dispose();
             throw;
         }
     }
@@ -77,7 +80,11 @@ internal sealed class RealMappedFile : IMappedFile
         }
     }
 
-    public void ReleasePages() => _range.ReleaseShared(MappedBytes);
+    public void ReleasePages()
+    {
+        _guard.Forget();
+        _range.ReleaseShared(MappedBytes);
+    }
 
     public void ReadAhead(long offset, int length)
     {
@@ -90,9 +97,15 @@ internal sealed class RealMappedFile : IMappedFile
 
     public ReadOnlySpan<byte> Slice(long offset, int length)
     {
-        if (offset < 0 || length < 0 || offset > MappedBytes - length)
+        var mapped = MappedBytes;
+        if (offset < 0 || length < 0 || offset > mapped - length)
         {
             ThrowOutOfRange(offset, length);
+        }
+
+        if (_guard.FindBad(offset, length, mapped) is >= 0 and var bad)
+        {
+            throw BadSector.At(_file.Path, bad);
         }
 
         return _range.Span(offset, length);
@@ -110,6 +123,7 @@ internal sealed class RealMappedFile : IMappedFile
     {
         // Later calls of Slice throw instead of touching unmapped memory.
         Volatile.Write(ref _mappedBytes, 0);
+        _guard.Dispose();
         _range.Dispose();
     }
 

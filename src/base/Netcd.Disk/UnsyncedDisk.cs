@@ -54,6 +54,8 @@ public sealed class UnsyncedDisk(IDisk disk) : IDisk
             // Syncs are disabled.
         }
 
+        public int? TryReadDevice(long offset, Span<byte> buffer) => file.TryReadDevice(offset, buffer);
+
         public void DropCache(long offset, long length) => file.DropCache(offset, length);
 
         public void SyncData()

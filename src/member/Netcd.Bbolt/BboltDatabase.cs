@@ -258,6 +258,7 @@ public sealed class BboltDatabase : IDisposable
         return new PageWalk(newest.Source, options)
         {
             Expected = _usedPages.Derive((int)_current.Meta.HighWaterMark, _free, _pending),
+            Device = new DeviceCheck(_file.File, newest.Source),
         };
     }
 
@@ -439,7 +440,7 @@ public sealed class BboltDatabase : IDisposable
     private MetaStamp? ReadStamp()
     {
         var page = new byte[PageSizeBytes];
-        _file.File.Read((long)_metas.ActivePage * PageSizeBytes, page);
+        BadSector.Read(_file.File, (long)_metas.ActivePage * PageSizeBytes, page);
         return MetaStamp.TryRead(page);
     }
 

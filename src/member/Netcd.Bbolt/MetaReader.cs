@@ -71,7 +71,7 @@ internal static class MetaReader
     private static Meta? ReadAt(IDiskFile file, long offset, out string problem)
     {
         Span<byte> bytes = stackalloc byte[PageBytesMin];
-        var read = file.Read(offset, bytes);
+        var read = BadSector.Read(file, offset, bytes);
         return Meta.TryRead(bytes[..read], out problem);
     }
 }

@@ -33,7 +33,7 @@ internal static class NewDatabase
 
         var image = Image(pageSizeBytes);
         var found = new byte[length];
-        file.Read(0, found);
+        BadSector.Read(file, 0, found);
         for (var offset = 0; offset < found.Length; offset += SectorBytes)
         {
             var sector = found.AsSpan(offset, Math.Min(SectorBytes, found.Length - offset));

@@ -149,7 +149,7 @@ public sealed record MemberOptions
     /// </summary>
     public long CheckpointFromBytes { get; init; } = (long)FlagDefaults.CheckpointFromMegabytes << 20;
 
-    /// <summary>--scrub-interval: between two checks of the database and the old segments; zero for none.</summary>
+    /// <summary>--scrub-interval: between two checks of the database and the log; zero for none.</summary>
     public TimeSpan ScrubInterval { get; init; } = FlagDefaults.ScrubInterval;
 
     /// <summary>--auto-repair: whether a member in quarantine fetches a database from its peers.</summary>

@@ -6,22 +6,27 @@ using Netcd.Wal.Segments;
 namespace Netcd.Wal;
 
 /// <summary>
-/// Reads the finished segments of a log in steps, and checks their records and the chain of checksums between them. The
-/// log may be open for writing, and may be purged meanwhile. Not thread safe.
+/// Reads the segments of a log from the device in steps, and checks their records and the chain of checksums between
+/// them. The log may be open for writing, and may be purged meanwhile. Not thread safe.
 /// </summary>
 /// <param name="disk">The disk with the log.</param>
 /// <param name="directory">The log's directory.</param>
-public sealed class SegmentCheck(IDisk disk, string directory) : IDisposable
+/// <param name="end">The <see cref="WriteAheadLog.End"/> of the log, up to which it reads.</param>
+public sealed class SegmentCheck(IDisk disk, string directory, (ulong Sequence, long Offset) end) : IDisposable
 {
-    private readonly List<SegmentName> _names = SegmentList.All(disk, directory);
+    private readonly List<SegmentName> _names =
+        SegmentList.All(disk, directory).FindAll(name => name.Sequence <= end.Sequence);
+
     private (IDiskFile File, SegmentReader Reader)? _open;
     private int _index;
 
     /// <summary>The damage in the newest damaged segment so far; null if there is none.</summary>
     public CorruptionException? Damage { get; private set; }
 
-    /// <summary>The first entry after that segment, and the number of its own file.</summary>
-    public (LogIndex NextIndex, ulong Sequence) Damaged { get; private set; }
+    /// <summary>The first entry after that segment, if it is finished, and the number of its own file.</summary>
+    public (LogIndex? NextIndex, ulong Sequence) Damaged { get; private set; }
+
+    private bool IsAtLast => _index == _names.Count - 1;
 
     /// <summary>Deletes the segments up to a number, as far as the log has released them.</summary>
     public static void Drop(IDisk disk, string directory, ulong sequence)
@@ -34,7 +39,7 @@ public sealed class SegmentCheck(IDisk disk, string directory) : IDisposable
     /// <exception cref="IOException">The disk failed.</exception>
     public bool Continue(long bytes)
     {
-        if (_index >= _names.Count - 1)
+        if (_index >= _names.Count)
         {
             return false;
         }
@@ -52,7 +57,7 @@ public sealed class SegmentCheck(IDisk disk, string directory) : IDisposable
         }
         catch (CorruptionException damage)
         {
-            (Damage, Damaged) = (damage, (_names[_index + 1].FirstIndex, _names[_index].Sequence));
+            (Damage, Damaged) = (damage, (IsAtLast ? null : _names[_index + 1].FirstIndex, _names[_index].Sequence));
         }
 
         Dispose();
@@ -74,11 +79,12 @@ public sealed class SegmentCheck(IDisk disk, string directory) : IDisposable
         if (_open is null)
         {
             var file = disk.Open($"{directory}/{_names[_index]}", DiskOpenMode.Read);
-            _open = (file, new SegmentReader(file, isLast: false, crc: 0));
+            var length = _names[_index].Sequence == end.Sequence ? end.Offset : file.Length;
+            _open = (file, new SegmentReader(file, isLast: false, crc: 0, deviceBytes: length));
         }
 
         var reader = _open.Value.Reader;
-        for (var end = reader.Offset + bytes; reader.Offset < end;)
+        for (var stop = reader.Offset + bytes; reader.Offset < stop;)
         {
             if (reader.Next() != RecordStep.Record)
             {
@@ -99,16 +105,21 @@ public sealed class SegmentCheck(IDisk disk, string directory) : IDisposable
     // Zeros look like the end of a segment. The next one knows the checksum at the real end.
     private void CheckEnd(SegmentReader reader)
     {
-        if (_names[_index + 1].Sequence != _names[_index].Sequence + 1)
-        {
-            return;
-        }
-
-        using var file = disk.Open($"{directory}/{_names[_index + 1]}", DiskOpenMode.Read);
-        var next = new SegmentReader(file, isLast: true, crc: 0);
-        if (next.Next() == RecordStep.Record && next.Type == RecordType.Crc && next.Crc != reader.Crc)
+        if (_names[_index].Sequence == end.Sequence ? reader.Offset < end.Offset : NextHasOtherCrc(reader.Crc))
         {
             reader.ThrowCorrupt("the segment ends before its last record");
         }
+    }
+
+    private bool NextHasOtherCrc(uint crc)
+    {
+        if (IsAtLast || _names[_index + 1].Sequence != _names[_index].Sequence + 1)
+        {
+            return false;
+        }
+
+        using var file = disk.Open($"{directory}/{_names[_index + 1]}", DiskOpenMode.Read);
+        var next = new SegmentReader(file, isLast: true, crc: 0, deviceBytes: Math.Min(file.Length, Frame.SectorBytes));
+        return next.Next() == RecordStep.Record && next.Type == RecordType.Crc && next.Crc != crc;
     }
 }

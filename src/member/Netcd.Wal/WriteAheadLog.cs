@@ -67,6 +67,30 @@ public sealed partial class WriteAheadLog : IDisposable
     /// <summary>Bytes of records in the segment being written, for tests and metrics.</summary>
     public long Offset => Volatile.Read(ref _offset);
 
+    /// <summary>The number of the segment being written, and the end of its records. Waits for a sync.</summary>
+    public (ulong Sequence, long Offset) End
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return (_tail.Name.Sequence, _offset);
+            }
+        }
+    }
+
+    /// <summary>The newest snapshot that the log has recorded. Waits for a sync.</summary>
+    public LogIndex LastSnapshot
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return LogIndex.Max(_start, _lastSnapshot);
+            }
+        }
+    }
+
     /// <summary>Whether the disk had no room for the next segment.</summary>
     public bool IsShortOfSpace => _pipeline.HasFailed;
 

@@ -32,7 +32,7 @@ internal sealed record ClusterOptions(params ServerKind[] Kinds)
     /// <summary>
     /// Returns the data directory of a member by its number; null to use the cluster's own directory.
     /// </summary>
-    public Func<int, string>? DataDirectoryOf { get; init; }
+    public Func<int, string?>? DataDirectoryOf { get; init; }
 
     /// <summary>Creates the configuration for members of one program.</summary>
     public static ClusterOptions Of(ServerKind kind, int size) => new(Enumerable.Repeat(kind, size).ToArray());

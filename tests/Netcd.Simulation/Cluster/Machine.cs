@@ -163,6 +163,7 @@ internal sealed class Machine(World world, int index, Prng prng)
         world.LogDamages.BeforeStart(this);
         world.DatabaseDamages.BeforeStart(this);
         Disk.Chance = prng.Percent(50) ? prng.Fork() : null;
+        Disk.HasDirectReads = prng.Percent(75);
         if (prng.Percent(20))
         {
             Disk.Evict(prng);

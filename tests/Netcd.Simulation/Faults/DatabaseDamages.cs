@@ -10,6 +10,7 @@ using Netcd.Store.Checksums;
 using Netcd.Store.Ranges;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
+using Netcd.TestKit.Disk;
 
 namespace Netcd.Simulation.Faults;
 
@@ -45,8 +46,8 @@ internal sealed class DatabaseDamages(World world, Prng prng)
     /// <summary>Whether a database waits for its repair. A majority must stay sound meanwhile.</summary>
     public bool HasSuspect => Suspect is not null;
 
-    /// <summary>The machine with a damaged segment that no start of netcd reads. A power cut can undo its deletion.</summary>
-    public Machine? WithDamagedSegment { get; private set; }
+    /// <summary>The machine whose log was damaged while it ran. A power cut can undo the deletion of that file.</summary>
+    public Machine? WithDamagedLog { get; private set; }
 
     public void Start()
     {
@@ -90,9 +91,15 @@ internal sealed class DatabaseDamages(World world, Prng prng)
     public async Task FinishAsync()
     {
         var convergence = new Convergence(world);
-        if (IsOn && _victim is null)
+        if (IsOn && _victim is null && prng.Percent(60))
         {
             await DamageWithoutSealAsync(prng.Pick(world.Cluster.Machines));
+        }
+        else if (IsOn && _victim is null && prng.Pick(world.Cluster.Machines) is var idle && IsSealed(idle) && LiveValue(idle, Content(idle)) is { } at)
+        {
+            // Busy clients soon have a page rewritten. Here only the scrub can help.
+            world.CalmAt = null;
+            Strike(idle, at, prng.Percent(30) ? [] : [(byte)~Content(idle)[at]], "damaged values of idle members", isCached: true);
         }
 
         // Nothing may ever read the damaged page, except the scrub.
@@ -101,6 +108,8 @@ internal sealed class DatabaseDamages(World world, Prng prng)
             await world.DelayAsync(TimeSpan.FromMilliseconds(200));
         }
 
+        // A snapshot would find a bad sector in a free page, and the clients of the last round expect no quarantine.
+        Suspect?.Disk.MendBlocks(Layout.Database);
         world.Tally.Add("harmless damages", Suspect is null ? 0 : 1);
         Suspect = null;
         if (_victim is not null)
@@ -109,7 +118,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         }
 
         await convergence.WaitAsync();
-        await (world.Setup.DamagesDatabase ? DamageOldSegmentAsync(prng.Pick(world.Cluster.Running.ToList())) : Task.CompletedTask);
+        await (world.Setup.DamagesDatabase ? DamageLogAsync(prng.Pick(world.Cluster.Running.ToList())) : Task.CompletedTask);
     }
 
     public string Describe() => $"{Suspect?.Name ?? "nobody"} waits for a repair ({Suspect?.Run?.Member.Damage.Obstacle})\n";
@@ -128,16 +137,19 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         return bytes;
     }
 
-    private static bool IsWhole(Machine machine)
+    // In the cache and on the medium.
+    private static bool IsWhole(Machine machine) =>
+        machine.Run?.Member.Store.Backend.IsConfirmed == true && IsWhole(machine.Disk.Kill()) && IsWhole(machine.Disk.CrashKeepNothing());
+
+    private static bool IsWhole(SimDisk disk)
     {
         try
         {
-            BackendFile.Check(machine.Disk.Kill(), Layout.Database);
-            using var database = BboltDatabase.Open(machine.Disk.Kill(), Layout.Database, new BboltOptions { ReadOnly = true });
+            BackendFile.Check(disk, Layout.Database);
+            using var database = BboltDatabase.Open(disk, Layout.Database, new BboltOptions { ReadOnly = true });
             SealCheck.Run(database);
             using var state = database.BeginRead();
-            return Enumerable.Range(0, Buckets.Count).All(id => state.TryGetBucket(Buckets.NameOf((BucketId)id), out _))
-                && machine.Run?.Member.Store.Backend.IsConfirmed == true;
+            return Enumerable.Range(0, Buckets.Count).All(id => state.TryGetBucket(Buckets.NameOf((BucketId)id), out _));
         }
         catch (CorruptionException)
         {
@@ -164,23 +176,42 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         prng.Fill(prng.Percent(50) ? sector : []);
         (at, var wrong, var what) = kind < 25 && changed.Count > 0 && prng.Pick(changed) * page is var lost
             ? (lost, _earlier[lost..(lost + page)], "lost writes of pages")
-            : kind < 50 ? (at / SectorBytes * SectorBytes, sector, "damaged sectors of databases")
+            : kind is >= 25 and < 40 ? (at, [], "unreadable blocks of databases")
+            : kind < 55 ? (at / SectorBytes * SectorBytes, sector, "damaged sectors of databases")
             : (at, [(byte)(bytes[at] ^ (1 << prng.Next(8)))], "flipped bits in databases");
         if (prng.Percent(30))
         {
             machine.End(Ending.Killed);
         }
 
-        Strike(machine, at, wrong, what);
+        Strike(machine, at, wrong, what, isCached: prng.Percent(50));
     }
 
-    private void Strike(Machine machine, long at, byte[] wrong, string what)
+    private void Strike(Machine machine, long at, byte[] wrong, string what, bool isCached)
     {
-        world.Trace.Note($"fault: {what}: {wrong.Length} bytes at {at} of {machine.Name}");
-        world.Tally.Add(what);
-        world.HasHadFault = true;
-        machine.Disk.Damage(Layout.Database, at, wrong);
+        Spoil(machine, Layout.Database, at, wrong, what, isCached);
         Suspect = _victim = machine;
+    }
+
+    // Without wrong bytes, the block cannot be read.
+    private void Spoil(Machine machine, string path, long at, byte[] wrong, string what, bool isCached)
+    {
+        world.Trace.Note($"fault: {what}: {wrong.Length} bytes at {at} of {path} at {machine.Name}{(isCached ? ", beneath the cache" : "")}");
+        world.Tally.Add(what);
+        world.Tally.Add("damages beneath the cache", isCached ? 1 : 0);
+        world.HasHadFault = true;
+        if (wrong.Length == 0)
+        {
+            machine.Disk.BreakBlock(path, at, isCached);
+        }
+        else if (isCached)
+        {
+            machine.Disk.DamageMedium(path, at, wrong);
+        }
+        else
+        {
+            machine.Disk.Damage(path, at, wrong);
+        }
     }
 
     private static bool IsSealed(Machine machine)
@@ -225,7 +256,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         machine.End(Ending.Killed);
         var wrong = (byte)(Content(machine)[at] ^ 1);
         EraseSeal(machine);
-        Strike(machine, at, [wrong], "flipped bits without checksums");
+        Strike(machine, at, [wrong], "flipped bits without checksums", isCached: false);
 
         // A leader's snapshot replaces the damaged file too. The end of the run still checks what is in its place.
         var isReplaced = false;
@@ -257,25 +288,40 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         }
     }
 
-    private async Task DamageOldSegmentAsync(MemberRun run)
+    // The member must get rid of the file while it runs, also in an idle cluster.
+    private async Task DamageLogAsync(MemberRun run)
     {
-        var names = run.Disk.List(Layout.Wal).Where(static name => name.EndsWith(".wal", StringComparison.Ordinal)).ToList();
-        var covered = Recovery.NewestSnapshotOn(run.Disk).Value;
-        if (names.Count < 3 || Convert.ToUInt64(names[2][17..33], 16) >= covered)
+        var segments = run.Disk.List(Layout.Wal).Where(static name => name.EndsWith(".wal", StringComparison.Ordinal)).ToList();
+        var snapshot = run.Disk.List(Layout.Snapshots).LastOrDefault(static name => name.EndsWith(".snap", StringComparison.Ordinal));
+        var (path, what) = snapshot is not null && prng.Percent(30) ? ($"{Layout.Snapshots}/{snapshot}", "damaged snapshot files")
+            : segments.Count > 1 && prng.Percent(50) ? ($"{Layout.Wal}/{prng.Pick(segments[..^1])}", "damaged old segments")
+            : ($"{Layout.Wal}/{segments[^1]}", "damaged last segments");
+
+        // The second record of a segment has the member's ID.
+        const int At = 40;
+        var (bytes, newest) = (Content(run.Machine, path), Recovery.NewestSnapshotOn(run.Disk));
+        if (bytes.Length <= At)
         {
             return;
         }
 
-        // The second record of a segment has the member's ID.
-        var path = $"{Layout.Wal}/{names[0]}";
-        const int At = 40;
-        world.Tally.Add("damaged old segments");
-        WithDamagedSegment = run.Machine;
-        run.Disk.Damage(path, At, [(byte)(Content(run.Machine, path)[At] ^ (1 << prng.Next(8)))]);
-        while (run.Disk.FileExists(path) || run.Member.Damage.Mark.Log is not null)
+        WithDamagedLog = run.Machine;
+        Spoil(run.Machine, path, At, prng.Percent(30) ? [] : [(byte)(bytes[At] ^ (1 << prng.Next(8)))], what, isCached: true);
+        while (run.Member.Damage.Mark.Log is not null
+            || (path.EndsWith(".wal", StringComparison.Ordinal) ? IsDamaged(path) : Recovery.NewestSnapshotOn(run.Disk) == newest))
         {
             await world.DelayAsync(TimeSpan.FromMilliseconds(200));
         }
+
+        // A write to its block mends a segment, once Linux has written that back.
+        if (run.Disk.FileExists(path))
+        {
+            using var file = run.Disk.Open(path, DiskOpenMode.ReadWrite);
+            file.SyncData();
+        }
+
+        bool IsDamaged(string segment) =>
+            run.Disk.FileExists(segment) && !run.Disk.MediumHas(segment, At, bytes[At]);
     }
 
     private void OnOpened(MemberRun run)

@@ -242,6 +242,12 @@ public enum Plant
     /// <summary>A repair deletes the fetched database if a crash has come between its steps.</summary>
     RepairNotResumed,
 
+    /// <summary>A start trusts what a failed sync has left in the page cache, so the log gets a hole.</summary>
+    FailedSyncTrusted,
+
+    /// <summary>The scrub reads the database from the page cache, which hides damage to the device.</summary>
+    ScrubReadsCache,
+
     // Key limits.
 
     /// <summary>Puts that are under way take no room, so several get the last key.</summary>

@@ -89,7 +89,7 @@ internal sealed class RunSetup
     /// <summary>Whether members may have --key-limits. Each start draws its own.</summary>
     public bool HasKeyLimits { get; }
 
-    /// <summary>Whether a database or an old segment may be damaged.</summary>
+    /// <summary>Whether a database, or the log of a running member, may be damaged.</summary>
     public bool DamagesDatabase { get; }
 
     /// <summary>The values of --leader-priority, which the machines take in turn.</summary>

@@ -50,6 +50,9 @@ public sealed class SimDisk : IDisk
     /// <summary>Gets the offset and the length of each <see cref="IDiskFile.WaitForWrites"/>. It may throw.</summary>
     public Action<long, long>? OnWaitForWrites { get; set; }
 
+    /// <summary>Whether reads can bypass the cache, as with O_DIRECT.</summary>
+    public bool HasDirectReads { get; set; } = true;
+
     /// <summary>Chooses the sectors that a failed sync has written. If null, it has written none.</summary>
     public Prng? Chance { get; set; }
 
@@ -165,12 +168,32 @@ public sealed class SimDisk : IDisk
         }
     }
 
-    /// <summary>Makes the block with a byte unreadable until it is written. The cache hides that until it drops it.</summary>
-    public void BreakBlock(string path, long offset)
+    /// <summary>Makes the block with a byte unreadable until it is written. A cache that has it hides that until it drops it.</summary>
+    public void BreakBlock(string path, long offset, bool isCached = true)
     {
         lock (Gate)
         {
-            (Find(path) as SimFileNode ?? throw Missing("break", path)).Break(offset);
+            (Find(path) as SimFileNode ?? throw Missing("break", path)).Break(offset, isCached);
+        }
+    }
+
+    /// <summary>Makes all blocks of a file readable again.</summary>
+    public void MendBlocks(string path)
+    {
+        lock (Gate)
+        {
+            (Find(path) as SimFileNode)?.Mend();
+        }
+    }
+
+    /// <summary>Whether the medium can read a byte of a file, and has this value there. It is not counted.</summary>
+    public bool MediumHas(string path, long offset, byte value)
+    {
+        lock (Gate)
+        {
+            Span<byte> found = stackalloc byte[1];
+            return Find(path) is SimFileNode file && file.CanRead(offset, 1, usesCache: false) && file.ReadMedium(offset, found) == 1
+                && found[0] == value;
         }
     }
 

@@ -112,6 +112,17 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
         // Nothing to do, because a simulated crash decides which unsynced data has reached the disk.
     }
 
+    public int? TryReadDevice(long offset, Span<byte> buffer)
+    {
+        lock (disk.Gate)
+        {
+            Enter(SimCall.Read);
+            return !disk.HasDirectReads ? null
+                : node.CanRead(offset, buffer.Length, usesCache: false) ? node.ReadMedium(offset, buffer)
+                : throw disk.Unreadable(Path);
+        }
+    }
+
     public void DropCache(long offset, long length)
     {
         lock (disk.Gate)
@@ -177,7 +188,7 @@ internal sealed class SimDiskFile(SimDisk disk, string path, SimFileNode node, b
         {
             // A real process would get SIGBUS.
             Base.Invariant.Check(!disk.ReportsOrphans || offset + length <= node.Content.Length, $"a map of {Path} is read beyond the file's end");
-            return node.Content.Slice(offset, length);
+            return node.CanRead(offset, length) ? node.Content.Slice(offset, length) : throw BadSector.At(Path, offset);
         }
     }
 

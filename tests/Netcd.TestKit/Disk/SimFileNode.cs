@@ -96,16 +96,30 @@ internal sealed class SimFileNode : SimNode
     /// <summary>Changes the medium beneath the cache.</summary>
     internal void Damage(long offset, ReadOnlySpan<byte> bytes)
     {
-        _synced.Write(offset, bytes, _synced.Length);
-        MakeStale(offset, bytes.Length);
+        // The next write of a dirty block replaces all of it.
+        for (var at = 0; at < bytes.Length; at++)
+        {
+            if (!IsDirty((offset + at) / BlockBytes))
+            {
+                _synced.Write(offset + at, bytes.Slice(at, 1), _synced.Length);
+                MakeStale(offset + at, 1);
+            }
+        }
     }
 
     /// <summary>Makes a block of the medium unreadable, beneath the cache.</summary>
-    internal void Break(long offset)
+    internal void Break(long offset, bool isCached)
     {
-        _unreadable.Add(offset / BlockBytes);
-        MakeStale(offset, 1);
+        // The next write of a dirty block replaces the bad sector.
+        if (!IsDirty(offset / BlockBytes))
+        {
+            _unreadable.Add(offset / BlockBytes);
+            MakeStale(offset, 1);
+            Evict(offset, isCached ? 0 : 1, CutChoice.Everything);
+        }
     }
+
+    internal void Mend() => _unreadable.Clear();
 
     /// <summary>Drops clean blocks from the cache, so that reads show the medium.</summary>
     internal void Evict(long offset, long length, CutChoice choice)
@@ -119,9 +133,23 @@ internal sealed class SimFileNode : SimNode
         }
     }
 
+    /// <summary>Reads past the cache. Linux writes dirty blocks first, so those read as in the cache.</summary>
+    internal int ReadMedium(long offset, Span<byte> buffer)
+    {
+        var read = Content.Read(offset, buffer);
+        foreach (var block in Among(_stale, offset, read).Where(block => !IsDirty(block)))
+        {
+            var (start, end) = (Math.Max(offset, block * BlockBytes), Math.Min(offset + read, (block + 1) * BlockBytes));
+            var part = buffer[(int)(start - offset)..(int)(end - offset)];
+            part[_synced.Read(start, part)..].Clear();
+        }
+
+        return read;
+    }
+
     /// <summary>Whether a read of these bytes succeeds, through the cache or past it.</summary>
     internal bool CanRead(long offset, long length, bool usesCache = true) => _unreadable.Count == 0
-        || Among(_unreadable, offset, length).TrueForAll(block => usesCache && _stale.Contains(block));
+        || (Among(_unreadable, offset, length) is var bad && (usesCache ? _stale.IsSupersetOf(bad) : bad.Count == 0));
 
     internal bool TryLock(DiskLock kind, SimDiskFile holder)
     {

@@ -10,6 +10,7 @@ internal sealed class ManagedImage : IFileImage
 {
     private readonly string _path;
     private readonly FileView? _view;
+    private readonly MapGuard? _guard;
     private readonly long _viewBytes;
 
     // Guards changes. Invariant: the bytes after the length are zero.
@@ -25,6 +26,7 @@ internal sealed class ManagedImage : IFileImage
         if (below is { IsBusy: false, Length: > 0 })
         {
             _view = ((OpenedFile)below.Shared).View(below.Length, isCopy: true);
+            _guard = new MapGuard((offset, length) => MapGuard.TryRead(below.Read, offset, length));
             _lengthBytes = _viewBytes = _view.Length;
         }
     }
@@ -80,6 +82,7 @@ internal sealed class ManagedImage : IFileImage
 
     public ReadOnlySpan<byte> Span(long offset, int length) =>
         offset >= _viewBytes ? Late(offset, length)
+        : FindBad(offset, length) is >= 0 and var bad ? throw BadSector.At(_path, bad)
         : offset + length <= _viewBytes ? Early(offset, length)
         : (byte[])[.. Early(offset, length), .. Late(offset, length)];
 
@@ -92,13 +95,17 @@ internal sealed class ManagedImage : IFileImage
 
     public void Dispose()
     {
+        _guard?.Dispose();
         _view?.Dispose();
         Below?.Dispose();
     }
 
     // The part of a range that lies in the view.
-    private Span<byte> Early(long offset, int length) =>
-        offset < _viewBytes ? _view!.Span(offset, (int)Math.Min(length, _viewBytes - offset)) : []; // It has bytes.
+    private Span<byte> Early(long offset, int length) => offset >= _viewBytes ? []
+        : FindBad(offset, length) >= 0 ? throw BadSector.ReadError(_path)
+        : _view!.Span(offset, (int)Math.Min(length, _viewBytes - offset)); // It has bytes.
+
+    private long FindBad(long offset, int length) => _guard?.FindBad(offset, length, _viewBytes) ?? -1;
 
     // The part of a range that lies in the array.
     private Span<byte> Late(long offset, int length) => offset + length > _viewBytes

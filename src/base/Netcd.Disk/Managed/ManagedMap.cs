@@ -9,6 +9,7 @@ namespace Netcd.Disk.Managed;
 internal sealed class ManagedMap : IMappedFile
 {
     private readonly OpenedFile _file;
+    private readonly MapGuard _guard;
 
     // Also the lock of growing and disposing.
     private readonly List<FileView> _views = [];
@@ -19,6 +20,7 @@ internal sealed class ManagedMap : IMappedFile
     {
         (_file, ReservedBytes) = (file, reserveBytes);
         Grow(file.Length);
+        _guard = new MapGuard((offset, length) => MapGuard.TryRead(file.Read, offset, length));
 
         // Windows cannot delete a file that is mapped.
         file.Retain();
@@ -49,7 +51,7 @@ internal sealed class ManagedMap : IMappedFile
     public void LockMemory() => throw new IOException($"mlock {_file.Path}: this needs Linux");
 
     public ReadOnlySpan<byte> Slice(long offset, int length) =>
-        _latest is { } view ? view.Span(offset, length)
+        _latest is { } view ? Loaded(view, offset, length)
         : offset == 0 && length == 0 ? []
         : throw new ArgumentOutOfRangeException(nameof(offset), $"{_file.Path}: no bytes are mapped");
 
@@ -65,9 +67,18 @@ internal sealed class ManagedMap : IMappedFile
             if (!_isDisposed)
             {
                 (_isDisposed, _latest) = (true, null);
+                _guard.Dispose();
                 _views.ForEach(static view => view.Dispose());
                 _file.Release();
             }
         }
+    }
+
+    private Span<byte> Loaded(FileView view, long offset, int length)
+    {
+        var bytes = view.Span(offset, length);
+        return _guard.FindBad(offset, length, view.Length) is >= 0 and var bad
+            ? throw BadSector.At(_file.Path, bad)
+            : bytes;
     }
 }

@@ -92,6 +92,19 @@ internal sealed class AddressRange : SafeHandle
     internal void ReleaseShared(long length) =>
         _ = NativeMethods.Advise(handle, (nuint)length, NativeMethods.NotNeeded);
 
+    /// <summary>
+    /// Reads mapped pages from the disk; false if a touch would raise SIGBUS. Null if the system does not tell, as
+    /// before Linux 5.14.
+    /// </summary>
+    internal bool? TryLoad(long offset, int length)
+    {
+        const int WouldFault = 14;
+        var skew = offset % Environment.SystemPageSize;
+        var start = handle + (nint)(offset - skew);
+        return NativeMethods.Advise(start, (nuint)(length + skew), NativeMethods.PopulateRead) == 0 ? true
+            : Marshal.GetLastPInvokeError() == WouldFault ? false : null;
+    }
+
     /// <summary>Starts to read mapped pages from the disk.</summary>
     internal void ReadAhead(long offset, long length) =>
         _ = NativeMethods.Advise(handle + (nint)offset, (nuint)length, NativeMethods.WillNeed);

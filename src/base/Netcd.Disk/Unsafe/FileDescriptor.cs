@@ -73,6 +73,17 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
     /// <summary>Opens the same file with locks of its own. The caller keeps this descriptor open.</summary>
     internal FileDescriptor Reopen(int flags) => Open($"/proc/self/fd/{handle}", flags, 0);
 
+    /// <summary>Opens the same file for reads that bypass the page cache; null if that is not possible.</summary>
+    internal FileDescriptor? TryReopenDirect()
+    {
+        using var use = new Use(this);
+        var flags = NativeMethods.OpenReadOnly | NativeMethods.OpenDirect | NativeMethods.OpenCloseOnExec;
+        var descriptor = FileStatus.IgnoresDirect(use.Descriptor)
+            ? -1
+            : NativeMethods.Open($"/proc/self/fd/{use.Descriptor}", flags, 0);
+        return descriptor >= 0 ? new FileDescriptor(Path, descriptor, isDirect: true) : null;
+    }
+
     internal static FileDescriptor Open(string path, int flags, uint mode)
     {
         while (true)
@@ -113,6 +124,12 @@ internal sealed class FileDescriptor : SafeHandleZeroOrMinusOneIsInvalid
                 }
 
                 done += (int)count;
+
+                // That is the end of the file, and some file systems refuse a direct read from there.
+                if (IsDirect && count % BlockMemory.BlockBytes != 0)
+                {
+                    break;
+                }
             }
         }
 

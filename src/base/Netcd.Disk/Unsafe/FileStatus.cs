@@ -50,6 +50,20 @@ internal static class FileStatus
                 && open[inode].SequenceEqual(named[inode]) && open[device].SequenceEqual(named[device]));
     }
 
+    /// <summary>Whether the file system says that it ignores O_DIRECT for an open file, as ext4 can.</summary>
+    internal static bool IgnoresDirect(int descriptor)
+    {
+        // AT_EMPTY_PATH, STATX_DIOALIGN, and the offset of the alignment of offsets.
+        const int EmptyPath = 0x1000;
+        const uint Alignment = 0x2000;
+        const int AlignmentOffset = 156;
+        Span<byte> status = stackalloc byte[256];
+        byte empty = 0;
+        return NativeMethods.Status(descriptor, in empty, EmptyPath, Alignment, ref status[0]) == 0
+            && (BitConverter.ToUInt32(status) & Alignment) != 0
+            && BitConverter.ToUInt32(status[AlignmentOffset..]) == 0;
+    }
+
     /// <summary>Number of names of an open file; null if the system does not say.</summary>
     internal static uint? LinksOf(int descriptor)
     {

@@ -29,6 +29,7 @@ internal static partial class NativeMethods
 
     // MADV_WILLNEED.
     internal const int WillNeed = 3;
+    internal const int PopulateRead = 22;
 
     // SYNC_FILE_RANGE_WRITE: start writing, without waiting.
     internal const uint SyncRangeWrite = 2;
@@ -165,7 +166,7 @@ internal static partial class NativeMethods
     [LibraryImport("libc", EntryPoint = "mlock", SetLastError = true)]
     internal static partial int LockMemory(nint address, nuint length);
 
-    [LibraryImport("libc", EntryPoint = "madvise")]
+    [LibraryImport("libc", EntryPoint = "madvise", SetLastError = true)]
     internal static partial int Advise(nint address, nuint length, int advice);
 
     [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]

@@ -5,8 +5,8 @@ using Netcd.Disk;
 namespace Netcd.Bbolt.Salvage;
 
 /// <summary>
-/// Reads the pages of a file that may not open any more. It does not map the file, because a bad sector would end the
-/// process then. Not thread safe.
+/// Reads the pages of a file that may not open any more. It does not map the file, so that the caller's file can
+/// leave out bad sectors. Not thread safe.
 /// </summary>
 public sealed class DamagedPages
 {

@@ -62,6 +62,9 @@ public sealed class PageWalk
     /// <summary>The size of the pages that were read so far.</summary>
     public long ReadBytes { get; private set; }
 
+    /// <summary>Compares the pages that were read with the device, after the end. Only an audit has one.</summary>
+    public DeviceCheck? Device { get; internal init; }
+
     /// <summary>Whether it has read all pages of the state.</summary>
     internal bool IsComplete { get; private set; }
 
@@ -219,6 +222,7 @@ public sealed class PageWalk
             }
         }
 
+        Device?.Note(page.Id, _source.Raw(page.Id));
         ReadBytes += (page.Overflow + 1L) * Meta.PageSizeBytes;
         _pages++;
         if (_options.ReleasesPages && _pages % PagesPerRelease == 0)

@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Bbolt.Free;
 using Netcd.Bbolt.Pages;
 
@@ -87,8 +88,20 @@ internal sealed class ReadAhead(PageSource source, int blockBytes, int gapBytesM
 
         for (; _front <= block; _front++)
         {
-            Touched |= source.Bytes((long)_front * blockBytes, 1)[0];
+            Touch(_front);
             Remember(_front);
+        }
+    }
+
+    private void Touch(int block)
+    {
+        try
+        {
+            Touched |= source.Bytes((long)block * blockBytes, 1)[0];
+        }
+        catch (CorruptionException)
+        {
+            // The page may be free. If it is not, the walk gets there.
         }
     }
 

@@ -352,7 +352,7 @@ internal static class FlagTable
             "Keep a checkpoint of the key index, which shortens the start, if the database has at least this many "
             + "megabytes; -1 turns it off. Go etcd does not have this flag."),
         new("scrub-interval", FlagKind.Duration, Duration(FlagDefaults.ScrubInterval), "scrub-interval", "Maintenance",
-            "Time between two checks of the whole database and the old segments of the log; 0 turns them off. Go etcd "
+            "Time between two checks of the whole database and the write-ahead log; 0 turns them off. Go etcd "
             + "does not have this flag, or the next one."),
         new("auto-repair", FlagKind.Bool, "true", "auto-repair", "Maintenance",
             "Replace a damaged database with one that two other members agree on, at most once a day."),

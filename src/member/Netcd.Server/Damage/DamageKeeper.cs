@@ -127,7 +127,7 @@ public sealed class DamageKeeper : IDamageSink
         return isNew;
     }
 
-    /// <summary>Notes what is wrong with a finished segment of the log; null if nothing is any more.</summary>
+    /// <summary>Notes what is wrong with the log or its snapshot file; null if nothing is any more.</summary>
     internal void NoteLog(string? problem)
     {
         if (!Change(mark => (mark.Log is null) == (problem is null) ? mark : mark with { Log = problem }))
@@ -137,11 +137,11 @@ public sealed class DamageKeeper : IDamageSink
 
         if (problem is null)
         {
-            _options.Log?.Log(RaftLogLevel.Information, "the log has no damaged segment any more");
+            _options.Log?.Log(RaftLogLevel.Information, "the log has no damaged file any more");
         }
         else
         {
-            Log("an old segment of the log is damaged; check the disk", problem);
+            Log("the log is damaged; check the disk", problem);
         }
     }
 

@@ -33,7 +33,7 @@ public sealed record DamageMark
     /// <summary>When the database was last replaced with a peer's; null if it never was.</summary>
     public DateTimeOffset? RepairedAt { get; init; }
 
-    /// <summary>What is wrong with a finished segment of the log; null if nothing is.</summary>
+    /// <summary>What is wrong with the log or its snapshot file; null if nothing is.</summary>
     public string? Log { get; init; }
 
     /// <summary>The damaged records that the only voter goes on with.</summary>
@@ -63,7 +63,15 @@ public sealed record DamageMark
 
         using var file = disk.Open(PathIn(layout), DiskOpenMode.Read);
         var bytes = new byte[Math.Min(file.Length, BytesMax)];
-        file.Read(0, bytes);
+        try
+        {
+            file.Read(0, bytes);
+        }
+        catch (IOException failure) when (BadSector.Explains(failure))
+        {
+            return Lost(layout);
+        }
+
         return Decode(bytes) ?? Lost(layout);
     }
 

@@ -111,7 +111,8 @@ internal sealed class DatabaseRepair(
         (RepairObstacle, string)? refusal = null;
         try
         {
-            var free = await _disk.RunAsync(() => options.Disk.FreeBytes(core.Layout.Snapshots));
+            var free = await _disk.RunAsync(
+                () => (options.Disk.FreeBytes(core.Layout.Snapshots), options.Disk.FreeBytes(core.Layout.Wal)));
             foreach (var url in options.PeerClient is null ? [] : source.PeerUrls.TakeWhile(_ => fetch is null))
             {
                 await options.PeerClient!.FetchDatabaseAsync(url, offer => Accept(offer, free)); // Checked above.
@@ -129,10 +130,13 @@ internal sealed class DatabaseRepair(
             await _disk.RunAsync(() => Delete(fetch?.File));
         }
 
-        IncomingSnapshot? Accept(DatabaseOffer offer, long free)
+        IncomingSnapshot? Accept(DatabaseOffer offer, (long Database, long Log) free)
         {
+            // The log may have a disk of its own.
             var needed = DefragmentRule.RoomBytes(offer.Bytes, options.Wal.SegmentSizeBytes);
-            refusal = free < needed ? (RepairObstacle.Disk, $"{free} bytes are free, and {needed} are needed")
+            needed = free.Log >= needed ? DefragmentRule.RoomBytes(offer.Bytes, segmentBytes: 0) : needed;
+            refusal = free.Database < needed
+                ? (RepairObstacle.Disk, $"{free.Database} bytes are free, and {needed} are needed")
                 : offer.Index < applied ? (RepairObstacle.Peers, $"member {source.Id} is behind")
                 : null;
             if (refusal is not null)

@@ -2,17 +2,19 @@ using Netcd.Base;
 using Netcd.Disk.Background;
 using Netcd.Raft;
 using Netcd.Scheduling;
+using Netcd.Server.Proposals;
 using Netcd.Server.Shared;
-using Netcd.Server.Snapshots;
+using Netcd.Server.Upkeep;
 using Netcd.Wal;
 
 namespace Netcd.Server.Damage;
 
 /// <summary>
-/// Checks the finished segments of the log soon after the start, and then with each scrub. A member does not need them
-/// once a snapshot covers them, but etcd refuses to start if one is damaged. So a damaged one is deleted early.
+/// Reads the log and its newest snapshot file from the device, soon after the start and then with each scrub. Damage
+/// there can keep the member or etcd from starting. A running member needs neither, so it saves a new snapshot, and
+/// deletes a damaged segment early.
 /// </summary>
-internal sealed class LogScrub(MemberCore core, SnapshotKeeper snapshots) : ILoop, IDisposable
+internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, RequestIntake intake) : ILoop, IDisposable
 {
     private readonly IWorkLane _lane = core.Options.Runtime.NewLane("log scrub", 1, WorkLanes.BoundedByCallers);
 
@@ -24,7 +26,9 @@ internal sealed class LogScrub(MemberCore core, SnapshotKeeper snapshots) : ILoo
     // These belong to the job while it runs, and otherwise to the looks.
     private SegmentCheck? _check;
     private long _endedAt = core.Options.Time.GetTimestamp();
-    private (LogIndex NextIndex, ulong Sequence)? _damaged;
+
+    // Runs in the housekeeper, and does the next step to get rid of the damage. True if it is time for another check.
+    private Func<bool>? _mend;
 
     /// <summary>Asks for a check soon. Thread safe.</summary>
     internal void Request() => _isRequested = true;
@@ -38,9 +42,15 @@ internal sealed class LogScrub(MemberCore core, SnapshotKeeper snapshots) : ILoo
             return;
         }
 
-        if (_damaged is var (next, sequence) && core.Options.WalFilesMax > 0)
+        if (_mend is { } mend)
         {
-            snapshots.DropLog(next, sequence, dropped: Request);
+            housekeeper.Loop.Post(() =>
+            {
+                if (mend())
+                {
+                    Request();
+                }
+            });
         }
 
         if (_isRequested || (interval > TimeSpan.Zero && core.Options.Time.GetElapsedTime(_endedAt) >= interval))
@@ -72,7 +82,7 @@ internal sealed class LogScrub(MemberCore core, SnapshotKeeper snapshots) : ILoo
         var (time, began) = (core.Options.Time, core.Options.Time.GetTimestamp());
         try
         {
-            _check ??= new SegmentCheck(core.Options.Disk, core.Layout.Wal);
+            _check ??= new SegmentCheck(core.Options.Disk, core.Layout.Wal, housekeeper.Log.End);
             if (!core.State.IsStopping && _check.Continue(DiskPolicy.DeferredScanStepBytes))
             {
                 return NextStep.Pause(DiskPolicy.ScanPause(time.GetElapsedTime(began)));
@@ -80,13 +90,12 @@ internal sealed class LogScrub(MemberCore core, SnapshotKeeper snapshots) : ILoo
 
             if (!core.State.IsStopping)
             {
-                _damaged = _check.Damage is null ? null : _check.Damaged;
-                core.Damage.NoteLog(_check.Damage?.Message);
+                Conclude(_check);
             }
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            core.Log(RaftLogLevel.Warning, "failed to check the old segments of the log", ("error", problem.Message));
+            core.Log(RaftLogLevel.Warning, "failed to check the log", ("error", problem.Message));
         }
         catch (Exception problem)
         {
@@ -96,5 +105,49 @@ internal sealed class LogScrub(MemberCore core, SnapshotKeeper snapshots) : ILoo
         _check?.Dispose();
         (_check, _endedAt, _isRunning) = (null, time.GetTimestamp(), false);
         return NextStep.Ended;
+    }
+
+    private void Conclude(SegmentCheck check)
+    {
+        var (snapshot, (next, sequence)) = (housekeeper.Log.LastSnapshot, check.Damaged);
+        var ofSnapshot = housekeeper.SnapshotFiles.FindDamage(snapshot);
+        _mend = ofSnapshot is not null ? () => TrySaveAfter(snapshot)
+            : check.Damage is not null && core.Options.WalFilesMax > 0 ? () => TryDrop(next, sequence)
+            : null;
+        core.Damage.NoteLog((ofSnapshot ?? check.Damage)?.Message);
+    }
+
+    private bool TrySaveAfter(LogIndex index)
+    {
+        var isSaved = housekeeper.Snapshots.TrySaveAfter(index);
+        if (!isSaved && core.State.IsServing)
+        {
+            // A snapshot needs a new entry, and the cluster may be idle.
+            core.Lifetime.Run(() => intake.AddEntryAsync());
+        }
+
+        return isSaved;
+    }
+
+    private bool TryDrop(LogIndex? next, ulong sequence)
+    {
+        var log = housekeeper.Log;
+        if (next is not { } first)
+        {
+            // It is the segment that is being written.
+            var hasEnded = log.End.Sequence > sequence || log.TryStartSegment() is not null;
+            housekeeper.PrepareLog();
+            return hasEnded;
+        }
+
+        if (!TrySaveAfter(first))
+        {
+            return false;
+        }
+
+        // A follower that needs them gets a snapshot.
+        log.ReleaseTo(first.Next);
+        SegmentCheck.Drop(core.Options.Disk, core.Layout.Wal, sequence);
+        return true;
     }
 }

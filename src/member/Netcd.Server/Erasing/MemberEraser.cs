@@ -1,7 +1,6 @@
 using Netcd.Scheduling;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Proposals;
-using Netcd.Server.Requests;
 using Netcd.Server.Shared;
 using Netcd.Server.Upkeep;
 using Netcd.Store.Mvcc;
@@ -68,10 +67,9 @@ public sealed class MemberEraser
         }
     }
 
-    // A request for the list of alarms changes nothing, passes under any alarm, and is known to every release of etcd.
     private async Task AddEntryAsync()
     {
-        if (await _intake.ProposeAsync(InternalRequestKind.Alarm, []) is not Refusal.None)
+        if (!await _intake.AddEntryAsync())
         {
             throw new EraseException("the cluster has not committed a request of this member");
         }

@@ -34,6 +34,10 @@ internal sealed class RequestIntake(MemberCore core, Func<AuthState> currentAuth
         Post(RaftInput.Proposal(requestId, request, waiter));
     }
 
+    /// <summary>Commits an entry that changes nothing. Returns whether that has succeeded.</summary>
+    /// <remarks>A request for the list of alarms passes under any alarm, and every release of etcd knows it.</remarks>
+    internal async Task<bool> AddEntryAsync() => await ProposeAsync(InternalRequestKind.Alarm, []) is Refusal.None;
+
     /// <summary>Proposes a request of the member itself.</summary>
     /// <param name="encode">Encodes the request with the given id.</param>
     internal Task<Refusal> ProposeAsync(Func<ulong, byte[]> encode)

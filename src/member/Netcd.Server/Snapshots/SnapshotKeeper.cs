@@ -176,24 +176,19 @@ internal sealed class SnapshotKeeper(
         PurgeLog();
     }
 
-    /// <summary>Deletes the segments up to a damaged one, or asks for the snapshot that must come first.</summary>
-    /// <param name="next">The first entry after that segment.</param>
-    /// <param name="sequence">Its number.</param>
-    /// <param name="dropped">Called if they are deleted.</param>
-    internal void DropLog(LogIndex next, ulong sequence, Action dropped) => housekeeper.Post(() =>
+    /// <summary>Returns whether a snapshot after an entry is on disk. If none is, it asks for one.</summary>
+    internal bool TrySaveAfter(LogIndex index)
     {
-        if (LogIndex.Max(_saved, boot.Snapshot.Metadata.Index) <= next)
+        housekeeper.CheckOwner();
+        if (LogIndex.Max(_saved, boot.Snapshot.Metadata.Index) > index)
         {
-            _isWantedForLog = true;
-            Remind?.Invoke();
-            return;
+            return true;
         }
 
-        // A follower that needs them gets a snapshot.
-        _log.ReleaseTo(next.Next);
-        SegmentCheck.Drop(core.Options.Disk, core.Layout.Wal, sequence);
-        dropped();
-    });
+        _isWantedForLog = true;
+        Remind?.Invoke();
+        return false;
+    }
 
     /// <summary>Works toward deleting the segments up to a number. Returns whether they are gone.</summary>
     /// <param name="sequence">That number.</param>

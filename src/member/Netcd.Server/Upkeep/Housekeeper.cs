@@ -40,6 +40,8 @@ internal sealed class Housekeeper : IDisposable
 
     internal ChoreLoop Loop { get; }
 
+    internal WriteAheadLog Log => _log;
+
     internal SnapshotDirectory SnapshotFiles { get; }
 
     internal SnapshotKeeper Snapshots { get; }

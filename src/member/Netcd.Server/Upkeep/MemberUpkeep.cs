@@ -62,7 +62,7 @@ internal sealed class MemberUpkeep : IDisposable
         Learners = new LearnerChanges(core, intake, _programs, _versions);
         Priority = new LeaderPriority(core, intake, _programs);
         HandOver = new QuarantineHandOver(core, _programs);
-        LogScrub = new LogScrub(core, housekeeper.Snapshots);
+        LogScrub = new LogScrub(core, housekeeper, intake);
         _hashes = new HashComparison(core, parts.Store, _programs);
         _comparison = _hashes.IsNeeded ? Comparison.Due : Comparison.Done;
     }

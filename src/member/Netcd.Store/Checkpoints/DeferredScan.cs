@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Bbolt.Walking;
 using Netcd.Disk.Background;
 using Netcd.Store.Checksums;
 using Netcd.Store.Indexing;
@@ -10,8 +11,8 @@ using Netcd.Store.Storage;
 namespace Netcd.Store.Checkpoints;
 
 /// <summary>
-/// Reads one state of the file in steps, and compares it with its seal and with the free pages. After a start from a
-/// checkpoint, it also compares it with the live keys of the index and their leases.
+/// Reads one state of the file in steps, and compares it with its seal, the free pages and the device. After a start
+/// from a checkpoint, it also compares it with the live keys of the index and their leases.
 /// </summary>
 internal sealed class DeferredScan : IDisposable
 {
@@ -19,6 +20,7 @@ internal sealed class DeferredScan : IDisposable
     private readonly Lessor? _lessor;
     private readonly BackendView _view;
     private readonly SealCheck _check;
+    private readonly DeviceCheck? _device;
     private readonly bool _hasCheckpoint;
 
     // Checksums of the keys that have a put, but are not live in the index. Each needs a later tombstone.
@@ -29,6 +31,7 @@ internal sealed class DeferredScan : IDisposable
     // That of the file's state; 0 before the first step.
     private long _revision;
     private long _liveKeys;
+    private bool _hasWalked;
 
     /// <exception cref="ObjectDisposedException">The backend is retired.</exception>
     public DeferredScan(StoreState state, Lessor? lessor)
@@ -42,6 +45,7 @@ internal sealed class DeferredScan : IDisposable
             ExtraBytesMax = 4L * DiskPolicy.DeferredScanStepBytes,
         });
         _check.Begin(_view.Pages.Transaction, _view.Pages.Seal, walk);
+        _device = walk.Device;
     }
 
     public long ReadBytes => _check.ReadBytes;
@@ -68,6 +72,26 @@ internal sealed class DeferredScan : IDisposable
     /// <exception cref="CorruptionException">The file is damaged.</exception>
     public bool Continue()
     {
+        if (!_hasWalked)
+        {
+            _hasWalked = !Walk();
+            return true;
+        }
+
+        try
+        {
+            return _device?.Continue(DiskPolicy.DeferredScanStepBytes) == true;
+        }
+        catch (ObjectDisposedException) when (IsOutdated)
+        {
+            return true;
+        }
+    }
+
+    public void Dispose() => _view.Release();
+
+    private bool Walk()
+    {
         if (_revision == 0 && _hasCheckpoint)
         {
             var cursor = _view.Pages.KeyCursor();
@@ -90,8 +114,6 @@ internal sealed class DeferredScan : IDisposable
         Expect(_liveKeys == 0 && _awaitTombstone.Count == 0, "the index has other keys");
         return false;
     }
-
-    public void Dispose() => _view.Release();
 
     private void Visit(Revision revision, bool tombstone, uint checksum, in StoredKeyValue record)
     {

@@ -21,6 +21,7 @@ internal sealed class SegmentReader
     private readonly IDiskFile _file;
     private readonly bool _isLast;
     private readonly long _fileBytes;
+    private readonly bool _readsDevice;
 
     // A window of the file: _buffer[_position.._filled] was read ahead. _position corresponds to the file offset Offset
     // plus the consumed part of the current frame.
@@ -35,11 +36,12 @@ internal sealed class SegmentReader
     /// <param name="isLast">Whether the segment may end in a torn write.</param>
     /// <param name="crc">The checksum chain before the first record read.</param>
     /// <param name="offset">Offset of that record.</param>
-    internal SegmentReader(IDiskFile file, bool isLast, uint crc, long offset = 0)
+    /// <param name="deviceBytes">If set, it reads the device instead of the page cache, and only that far.</param>
+    internal SegmentReader(IDiskFile file, bool isLast, uint crc, long offset = 0, long? deviceBytes = null)
     {
         _file = file;
         _isLast = isLast;
-        _fileBytes = file.Length;
+        (_fileBytes, _readsDevice) = (deviceBytes ?? file.Length, deviceBytes is not null);
         _buffer = new byte[Math.Clamp(_fileBytes - offset, Frame.HeaderBytes, WalWindowBytes)];
         _filledTo = offset;
         Crc = crc;
@@ -245,7 +247,10 @@ internal sealed class SegmentReader
             Array.Resize(ref _buffer, (int)Math.Min((long)bytes + WalWindowBytes, Array.MaxLength));
         }
 
-        var read = _file.Read(_filledTo, _buffer.AsSpan(_filled));
+        var room = _buffer.AsSpan(_filled);
+        var read = _readsDevice
+            ? CachedBytes.ReadDevice(_file, _filledTo, room[..(int)Math.Min(room.Length, _fileBytes - _filledTo)])
+            : _file.Read(_filledTo, room);
         _filled += read;
         _filledTo += read;
         return Math.Min(_filled, bytes);

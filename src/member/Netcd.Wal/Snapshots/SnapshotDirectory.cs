@@ -82,6 +82,25 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
     public bool IsNewestUsable(IReadOnlyList<WalSnapshot> valid, LogIndex index) =>
         new SnapshotDirectory(disk, directory).LoadNewest(valid, [])?.Metadata.Index == index;
 
+    /// <summary>Reads the file of a recorded snapshot from the device. Null if it is sound or gone.</summary>
+    public CorruptionException? FindDamage(LogIndex index)
+    {
+        try
+        {
+            var end = $"-{index.Value:x16}{Suffix}";
+            if (disk.List(directory).LastOrDefault(name => name.EndsWith(end, StringComparison.Ordinal)) is { } last)
+            {
+                Load($"{directory}/{last}", fromDevice: true);
+            }
+
+            return null;
+        }
+        catch (CorruptionException damage)
+        {
+            return damage;
+        }
+    }
+
     /// <summary>Whether a file was written for a record of the log, even one that is damaged.</summary>
     public bool HasFile(WalSnapshot record) =>
         PathOf(record.Term, record.Index) is var path
@@ -200,7 +219,7 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
 
     private string PathOf(Term term, LogIndex index) => $"{directory}/{term.Value:x16}-{index.Value:x16}{Suffix}";
 
-    private Snapshot Load(string path)
+    private Snapshot Load(string path, bool fromDevice = false)
     {
         if (disk.DirectoryExists(path))
         {
@@ -214,7 +233,7 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
         }
 
         var content = new byte[file.Length];
-        var read = file.Read(0, content);
+        var read = fromDevice ? CachedBytes.ReadDevice(file, 0, content) : file.Read(0, content);
         return SnapshotFileCodec.Decode(path, content.AsSpan(0, read));
     }
 }

@@ -45,11 +45,11 @@ internal static class DamageRules
         select new Finding(
             "damaged-disk",
             isLog ? Severity.Warning : Severity.Note,
-            isLog ? $"An old segment of the log of {one} is damaged." : $"{one} has repaired its damaged database.")
+            isLog ? $"A file of the log of {one} is damaged." : $"{one} has repaired its damaged database.")
         {
             Evidence = [isLog ? "Its scrub has found that." : $"That was {Phrases.Duration(seconds ?? 0)} ago."],
             Consequence = isLog
-                ? "The member does not need it, and deletes it unless --max-wals is 0. Until then, etcd refuses it."
+                ? "The member soon replaces it, unless --max-wals is 0. Until then, a start may fail."
                 : "No data is lost. If damage returns within a day, the member stays in quarantine.",
             Next = [new($"On the machine of {one}, look for errors of the disk or the memory.", "dmesg | tail")],
         };
