@@ -179,12 +179,13 @@ public sealed class ExactSalvageTests
         await member.RunAsync(static client => client.PutAsync("bob", "balance=2000"));
         File.Copy(member.Database, member.File("sound"));
 
+        // etcd has written the database in between, so no result is exact.
         FileDamage.Flip(member.Database, "balance=2000");
-        await CheckAsync("exact", "alice\nbalance=1000\nbob\nbalance=2000\n");
+        await CheckAsync("unverified", "alice\nbalance=1000\nbob\nbalance=2000\n");
         File.Copy(member.File("sound"), member.Database, overwrite: true);
         FileDamage.Flip(member.Database, "balance=1000");
         Assert.Equal([new("alice", "missing")], (await CheckAsync("partial", "bob\nbalance=2000\n")).ToArray());
-        await CheckAsync("exact", "alice\nbalance=1000\nbob\nbalance=2000\n", $"--backup={member.File("sound")}");
+        await CheckAsync("unverified", "alice\nbalance=1000\nbob\nbalance=2000\n", $"--backup={member.File("sound")}");
 
         async Task<Dictionary<string, string>> CheckAsync(string result, string keys, params string[] flags)
         {

@@ -9,10 +9,10 @@ public sealed class RebuiltMemberTests
     private readonly ObjectWrites _writes = new(1);
 
     [Theory]
-    [InlineData(ServerKind.Netcd, "recover", "partial")]
-    [InlineData(ServerKind.Netcd, "force", "exact")]
-    [InlineData(ServerKind.Go, "force", "exact")]
-    public async Task A_survivor_that_went_on_alone_gives_its_last_state(ServerKind kind, string way, string withoutDatabase)
+    [InlineData(ServerKind.Netcd, "recover", "unverified", "partial")]
+    [InlineData(ServerKind.Netcd, "force", "exact", "exact")]
+    [InlineData(ServerKind.Go, "force", "exact", "exact")]
+    public async Task A_survivor_that_went_on_alone_gives_its_last_state(ServerKind kind, string way, string withoutRoot, string withoutDatabase)
     {
         await using var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(kind, 3));
         await cluster.WaitHealthyAsync();
@@ -29,7 +29,7 @@ public sealed class RebuiltMemberTests
         member.OwnFlags = way == "force" ? ["--force-new-cluster"] : [];
         await member.StartAsync();
         member.OwnFlags = [];
-        await CheckAsync(cluster, member, "exact", withoutDatabase);
+        await CheckAsync(cluster, member, withoutRoot, withoutDatabase);
     }
 
     [Theory]
@@ -50,6 +50,9 @@ public sealed class RebuiltMemberTests
         await _writes.RunAsync(cluster.Members[0].Client, 100);
         await member.StartAsync();
         await cluster.WaitHealthyAsync();
+
+        // A start has the received data confirmed before it serves.
+        await member.ReplaceAsync(kind);
         await CheckAsync(cluster, member, withoutRoot, "partial");
     }
 

@@ -48,6 +48,9 @@ public sealed class DamageKeeper : IDamageSink
 
     internal MemberStateKeeper State { get; }
 
+    /// <summary>Whether no damage to the database is known.</summary>
+    internal bool IsDatabaseSound => _mark.Database is null && !State.IsQuarantined;
+
     /// <summary>Returns the damage to this member's files that has caused a failure; null if there is none.</summary>
     public static CorruptionException? CauseOf(Exception? failure) => failure switch
     {

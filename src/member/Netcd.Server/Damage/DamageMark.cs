@@ -13,6 +13,9 @@ namespace Netcd.Server.Damage;
 /// </summary>
 public sealed record DamageMark
 {
+    /// <summary>The finding of a comparison with the other members, without its revision.</summary>
+    internal const string OutvotedText = "a majority of the voters has another hash at revision";
+
     private const string FirstLine = "netcd-damage 1";
     private const string LostText = "/damage cannot be read";
     private const int BytesMax = 1 << 20;

@@ -76,9 +76,8 @@ internal sealed class DatabaseRepair(
             return (RepairObstacle.Log, "");
         }
 
-        // Followers first, and another one after each failure.
-        var peers = await programs.SoundPeersAsync();
-        peers = [.. peers.OrderBy(one => one.Id == core.Status.Leader)];
+        // Another source after each failure.
+        var peers = (await programs.SoundPeersAsync(core.Status.Leader)).ConvertAll(static one => one.Member);
         var result = (Obstacle: RepairObstacle.Peers, Detail: "");
         snapshots.IsHeld = true;
         try

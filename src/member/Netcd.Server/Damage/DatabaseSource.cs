@@ -14,13 +14,16 @@ internal sealed class DatabaseSource(MemberCore core, MvccStore store)
     private readonly IWorkLane _lane =
         core.Options.Runtime.NewLane("image for a repair", runningMax: 1, WorkLanes.BoundedByCallers);
 
+    /// <inheritdoc cref="Changes.LeaderStanding.IsConfirmed"/>
+    internal bool IsConfirmed => store.Backend.IsConfirmed && core.Damage.IsDatabaseSound;
+
     /// <inheritdoc cref="Peers.IPeerService.OpenDatabaseAsync"/>
     internal Task<(DatabaseImage Image, DatabaseOffer Offer)?> OpenAsync(MemberId receiver) =>
         _lane.RunAsync(() => Open(receiver));
 
     private (DatabaseImage Image, DatabaseOffer Offer)? Open(MemberId receiver)
     {
-        if (core.Damage.Mark.Database is not null || core.State.IsStopping || !core.Cluster.TryFind(receiver, out _))
+        if (!core.Damage.IsDatabaseSound || core.State.IsStopping || !core.Cluster.TryFind(receiver, out _))
         {
             return null;
         }

@@ -15,8 +15,9 @@ namespace Netcd.Server.Damage;
 /// agrees against it sends it into quarantine. One comparison runs at a time.
 /// </summary>
 /// <remarks>
-/// Releases of etcd apply a few requests differently (docs/formats/mixed-clusters.md). So members of etcd outvote
-/// nobody whose checksums vouch for its data, and those of 3.4 outvote nobody at all.
+/// Members with unconfirmed data may have copied it from each other, and releases of etcd apply a few requests
+/// differently (docs/formats/mixed-clusters.md). So only confirmed members outvote a confirmed one, and unconfirmed
+/// ones confirm nobody against it. Beside etcd 3.4, they outvote nobody at all.
 /// </remarks>
 internal sealed class HashComparison(MemberCore core, MvccStore store, PeerPrograms programs)
 {
@@ -32,9 +33,12 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
     // The backend that is to be confirmed, its revision when that was noticed, and the attempts so far.
     private (Backend? Backend, long Revision, int Attempts, long At) _unconfirmed;
 
+    // The backend that a majority has agreed with.
+    private Backend? _agreed;
+
     private enum Verdict
     {
-        Confirmed,
+        Agreed,
         Outvoted,
 
         // Too few peers answer.
@@ -81,6 +85,11 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
     internal Task LookAsync() => AloneAsync(async () =>
     {
         var (backend, time) = (store.Backend, core.Options.Time);
+        if (core.State.IsOnlyVoter)
+        {
+            return;
+        }
+
         if (!backend.IsConfirmed && _unconfirmed.Backend != backend)
         {
             _unconfirmed = (backend, store.CurrentRevision, 0, time.GetTimestamp());
@@ -90,12 +99,22 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
 
         // Each attempt makes all members read their databases.
         var pause = Interval * ((1 << Math.Min(_unconfirmed.Attempts, DoublingsMax)) - 1);
-        if (!backend.IsConfirmed && time.GetElapsedTime(_unconfirmed.At) >= pause)
+        if (!backend.IsConfirmed && time.GetElapsedTime(_unconfirmed.At) >= pause && await MayLearnMoreAsync(backend))
         {
             await CompareNewestAsync(hashed: null);
             _unconfirmed = _unconfirmed with { Attempts = _unconfirmed.Attempts + 1, At = time.GetTimestamp() };
         }
     }, ended: null);
+
+    // Once a majority has agreed, another hash only helps if it can confirm the data.
+    private async Task<bool> MayLearnMoreAsync(Backend backend)
+    {
+        var voters = core.Cluster.Configuration.Voters;
+        return _agreed != backend
+            || (await programs.SoundPeersAsync(core.Status.Leader, one => voters.Contains(one.Id)) is var peers
+                && (peers.Exists(static one => one.IsConfirmed)
+                    || (voters.Count > 1 && peers.Count == voters.Count(id => id != core.Id))));
+    }
 
     private async Task AloneAsync(Func<Task> work, Action? ended)
     {
@@ -132,12 +151,6 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
     private async Task<Verdict> CompareNewestAsync(Action? hashed)
     {
         var backend = store.Backend;
-        if (core.State.ToleratesDamage)
-        {
-            backend.Confirm();
-            return Verdict.Confirmed;
-        }
-
         var own = await store.HashKeyValuesAsync(0);
         hashed?.Invoke();
 
@@ -155,57 +168,55 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
         bool isAmbiguous = false)
     {
         var voters = core.Cluster.Configuration.Voters;
-        var (quorum, agreeing) = ((voters.Count / 2) + 1, voters.Contains(core.Id) ? 1 : 0);
-        var (against, isOpen) = (new Dictionary<uint, int>(), false);
-        var asked = core.Cluster.Members.Where(one => one.Id != core.Id && voters.Contains(one.Id))
-            .Select(peer => BallotAsync(peer, backend.IsConfirmed, () => ask(peer, own))).ToList();
-        while (agreeing < quorum && asked.Count > 0 && !against.Values.Any(count => count >= quorum))
+        var peers = await programs.SoundPeersAsync(core.Status.Leader, one => voters.Contains(one.Id));
+        var count = new HashCount(own.Hash, voters.Count, isVoter: voters.Contains(core.Id), peers);
+        var trustsUnconfirmed = !(core.NeedsEtcd34 || ServerVersion.IsLower(core.Cluster.Version, "3.5.0"));
+
+        // One at a time, because etcd applies no write while it computes a hash.
+        foreach (var (peer, isConfirmed) in peers.Where(one => one.IsConfirmed || !backend.IsConfirmed))
         {
-            var done = await Task.WhenAny(asked);
-            asked.Remove(done);
-            var (answer, counts) = await done;
-            isOpen |= answer.MayComeLater || (answer.Hash is { } other && other != own.Hash);
-            agreeing += answer.Hash == own.Hash ? 1 : 0;
-            if (answer.Hash is { } hash && hash != own.Hash && counts && !isAmbiguous)
+            if (count.IsOutvoted || (count.HasMajority && (count.MayConfirm || backend.IsConfirmed || !isConfirmed)))
             {
-                against[hash] = against.GetValueOrDefault(hash) + 1;
+                break;
             }
+
+            var mayOutvote = !isAmbiguous && (isConfirmed || trustsUnconfirmed);
+            count.Add(await ask(peer, own), isConfirmed, mayOutvote);
         }
 
-        if (backend != store.Backend || core.State.IsStopping)
-        {
-            return Verdict.Unknown;
-        }
+        return backend != store.Backend || core.State.IsStopping
+            ? Verdict.Unknown
+            : Conclude(backend, count, own.Revision, confirms);
+    }
 
+    private Verdict Conclude(Backend backend, HashCount count, long revision, bool confirms)
+    {
         // The only voter goes on with damaged records, so its learner may have the only sound copy.
-        if (quorum == 1 && against.Count > 0)
+        if (count is { IsOutvoted: true, Quorum: 1 })
         {
-            core.Log(
-                RaftLogLevel.Error,
-                "the only voter has another hash than this learner; keep both data directories",
-                ("revision", own.Revision));
+            LogDispute("the only voter has another hash than this learner");
             return Verdict.Unknown;
         }
 
-        if (against.Values.Any(count => count >= quorum))
+        if (count.IsOutvoted)
         {
-            core.Damage.Report(new CorruptionException(
-                "bucket key", $"a majority of the voters has another hash at revision {own.Revision}"));
+            core.Damage.Report(new CorruptionException("bucket key", $"{DamageMark.OutvotedText} {revision}"));
             return Verdict.Outvoted;
         }
 
-        if (agreeing >= quorum && confirms)
+        if (count is { HasMajority: true, IsDisputed: true } && !backend.IsConfirmed)
+        {
+            LogDispute("a member with confirmed data has another hash than this one");
+        }
+        else if (count.MayConfirm && confirms)
         {
             backend.Confirm();
         }
 
-        return agreeing >= quorum ? Verdict.Confirmed : isOpen ? Verdict.Open : Verdict.Unknown;
-    }
+        _agreed = count.HasMajority && confirms && !backend.IsConfirmed ? backend : _agreed;
+        return count.HasMajority ? Verdict.Agreed : count.IsOpen ? Verdict.Open : Verdict.Unknown;
 
-    // etcd stops serving while it computes a hash, so it is asked only if its answer matters.
-    private async Task<(PeerHashes.Answer Answer, bool Counts)> BallotAsync(
-        ClusterMember peer, bool isConfirmed, Func<Task<PeerHashes.Answer>> ask) =>
-        await programs.IsNetcdAsync(peer) is { } isNetcd && (isNetcd || !isConfirmed)
-            ? (await ask(), isNetcd || !(core.NeedsEtcd34 || ServerVersion.IsLower(core.Cluster.Version, "3.5.0")))
-            : default;
+        void LogDispute(string what) =>
+            core.Log(RaftLogLevel.Error, $"{what}; keep both data directories", ("revision", revision));
+    }
 }

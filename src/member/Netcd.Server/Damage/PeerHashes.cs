@@ -19,7 +19,14 @@ internal sealed class PeerHashes(MemberCore core)
     /// <summary>Has a peer hash its keys at the revision of another hash.</summary>
     internal async Task<Answer> AtRevisionAsync(ClusterMember peer, KeyValueHash like)
     {
+        // A follower is often a little behind, and that refusal costs it nothing.
         var found = await AskAsync(peer, like.Revision, isStored: false);
+        for (var ticks = 0; found.Refusal == Refusal.FutureRevision && ticks < core.Options.ElectionTicks; ticks++)
+        {
+            await Task.Delay(core.Options.TickInterval, core.Options.Time);
+            found = await AskAsync(peer, like.Revision, isStored: false);
+        }
+
         var answer = Judge(found, like);
 
         // After a compaction at this very revision, a member gives the hash from before it, or none. Only a request for

@@ -26,11 +26,11 @@ internal sealed class QuarantineHandOver(MemberCore core, PeerPrograms programs)
         var (voters, asksAll) = (core.Cluster.Configuration.Voters, _hasAsked);
         _hasAsked = true;
         var sound = await programs.SoundPeersAsync(
-            one => asksAll || core.Options.Transport?.ActiveSince(one.Id) is not null);
-        if (sound.FindAll(one => voters.Contains(one.Id)) is { Count: > 0 } targets)
+            core.Id, one => asksAll || core.Options.Transport?.ActiveSince(one.Id) is not null);
+        if (sound.FindAll(one => voters.Contains(one.Member.Id)) is { Count: > 0 } targets)
         {
             using var limit = new CancellationTokenSource(core.Options.ElectionTimeout, core.Options.Time);
-            await new LeaderTransfer(core).MoveAsync(targets[_attempts++ % targets.Count].Id, limit.Token);
+            await new LeaderTransfer(core).MoveAsync(targets[_attempts++ % targets.Count].Member.Id, limit.Token);
         }
     }
 }

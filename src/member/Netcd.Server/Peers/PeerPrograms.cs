@@ -49,17 +49,25 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
     internal Task<LeaderStanding?> StandingAsync(ClusterMember member) =>
         AskAsync(member, (client, url, limit) => client.LeaderStandingAsync(url, member.Id, limit));
 
-    /// <summary>Whether a member runs netcd; null if it does not answer.</summary>
-    internal Task<bool?> IsNetcdAsync(ClusterMember member) =>
-        AskAsync(member, static (client, url, limit) => client.IsNetcdAsync(url, limit));
-
-    /// <summary>The other members that answer, and are not in quarantine.</summary>
+    /// <summary>
+    /// The other members that answer, and are not in quarantine. Those with confirmed data come first, and among equals
+    /// the leader comes last, because its work holds up all members.
+    /// </summary>
+    /// <param name="leader">The leader.</param>
     /// <param name="isAsked">Selects those to ask; null for all.</param>
-    internal async Task<List<ClusterMember>> SoundPeersAsync(Func<ClusterMember, bool>? isAsked = null)
+    internal async Task<List<(ClusterMember Member, bool IsConfirmed)>> SoundPeersAsync(
+        MemberId leader, Func<ClusterMember, bool>? isAsked = null)
     {
         var others = Others().Where(isAsked ?? (static _ => true)).ToList();
         var standings = await Task.WhenAll(others.Select(StandingAsync));
-        return [.. others.Where((_, i) => standings[i] is { IsQuarantined: false })];
+        return
+        [
+            .. from peer in others.Zip(standings)
+               where peer.Second is { IsQuarantined: false }
+               let isConfirmed = peer.Second is { IsConfirmed: true }
+               orderby !isConfirmed, peer.First.Id == leader
+               select (peer.First, isConfirmed),
+        ];
     }
 
     private IEnumerable<ClusterMember> Others() => host.Members.Where(

@@ -28,7 +28,8 @@ internal sealed class PeerService(
 
     public (MemberId Id, DefragmentState State) Defragmentation => (core.Id, defragmenter.State);
 
-    public (MemberId Id, LeaderStanding Standing) Leading => (core.Id, priority.Standing);
+    public (MemberId Id, LeaderStanding Standing) Leading =>
+        (core.Id, priority.Standing with { IsConfirmed = source.IsConfirmed });
 
     public async Task<PeerDowngrade> IsDowngradeEnabledAsync(CancellationToken cancellation)
     {

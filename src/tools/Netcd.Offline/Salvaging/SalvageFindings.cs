@@ -36,11 +36,14 @@ internal static class SalvageFindings
         {
             notes.Losses.Add("The records do not match their checksum, and nothing shows which are wrong or missing.");
         }
-        else if (!copy.AreRecordsChecked || (state.Seal is null && !state.HasHash && !state.IsEmptyStore))
+        else if (!copy.AreRecordsChecked || !state.HasChecksum)
         {
             notes.Unverified.Add(state.Seal is null
                 ? "No checksum covers the keys, leases and users that come from the database, so a changed bit in "
                     + "them goes unnoticed. etcd stores none."
+                : !state.HasChecksum
+                ? "The checksums of the database began with data of etcd or of a restore, and no other member has "
+                    + "confirmed that. A bit that had changed before goes unnoticed."
                 : "The checksum of the database covers all records at once, so the remaining ones cannot be checked.");
         }
 

@@ -32,6 +32,9 @@ internal sealed class FoundState(string name, DamagedPages? pages, SmallBuckets 
     /// <summary>Whether its file matches the hash at its end.</summary>
     internal bool HasHash { get; init; }
 
+    /// <summary>Whether checksums have covered it from the start. A seal may have begun with unchecked data.</summary>
+    internal bool HasChecksum => Seal?.IsConfirmed ?? (HasHash || IsEmptyStore);
+
     /// <summary>Why it may not be a state of this member, even if it is whole.</summary>
     internal List<string> Doubts { get; } = [];
 

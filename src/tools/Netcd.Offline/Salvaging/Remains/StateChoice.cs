@@ -31,8 +31,7 @@ internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
             && best.FindAll(one => !remains.PrecedesRefusals(one) && one.Buckets.Damaged.Count == 0) is [_, ..] later
             ? later
             : best;
-        return best.Find(one => one.Doubts.Count == 0 && (one.Seal is not null || one.HasHash || one.IsEmptyStore)
-                && IsWhole(one))
+        return best.Find(one => one.Doubts.Count == 0 && one.HasChecksum && IsWhole(one))
             ?? best.Find(one => (one.IsOwn || one.Doubts.Count == 0) && IsWhole(one))
             ?? best.OrderBy(static one => !one.IsOwn && one.Doubts.Count > 0)
                 .ThenBy(static one => one.Buckets.Damaged.Count > 0).ThenBy(static one => !one.AreRecordsChecked)
