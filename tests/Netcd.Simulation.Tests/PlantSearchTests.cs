@@ -15,6 +15,7 @@ public sealed class PlantSearchTests
             Plant.FilterSwallowsProposals, Plant.SnapshotBeforeCommit, Plant.OpenWatchChecksOneKey, Plant.WaitingCallEndsTheMember,
             Plant.StaleCheckpointUsed, Plant.AcknowledgementBeforeSync, Plant.LeaderCountsUnsyncedEntry, Plant.HungLeaderStays,
             Plant.QuarantineForgotten, Plant.RecordNotChecked, Plant.MajorityIgnored, Plant.KeysUnderWayNotCounted,
+            Plant.FailedSyncTrusted, Plant.ScrubReadsCache, Plant.QuarantineNeverEnds, Plant.UncheckedDataConfirmed,
         ];
 
         var search = (await SimulatorOutput.RunPlantedAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);

@@ -25,6 +25,7 @@ internal sealed class World
         OtherReleases = new OtherReleases(this, new Prng(~seed));
         LogDamages = new LogDamages(this, new Prng(~seed).Fork());
         DatabaseDamages = new DatabaseDamages(this, new Prng(seed + 3));
+        IdleDamages = new IdleDamages(this, new Prng(seed + 4).Fork());
     }
 
     public ulong Seed { get; }
@@ -57,6 +58,14 @@ internal sealed class World
 
     public DatabaseDamages DatabaseDamages { get; }
 
+    public IdleDamages IdleDamages { get; }
+
+    /// <summary>How far the members' clocks have skipped ahead of the true time, since the clients have gone.</summary>
+    public TimeSpan Skipped { get; private set; }
+
+    /// <summary>Whether the run has ended early without a failure.</summary>
+    public bool HasEnded { get; private set; }
+
     /// <summary>Whether operators add or remove members in this run.</summary>
     public bool ChangesMembers { get; set; }
 
@@ -80,10 +89,29 @@ internal sealed class World
     /// <summary>Ends the run after the present event. Only the first failure counts.</summary>
     public void Fail(string check, string message)
     {
-        if (Failure is null)
+        if (Failure is null && !HasEnded)
         {
             Failure = new RunFailure(check, message);
             Trace.Note($"FAILED {check}: {message}");
+        }
+    }
+
+    /// <summary>Ends the run in a state whose rest the checks cannot judge, and counts that.</summary>
+    public void End(string state)
+    {
+        Tally.Add(state, HasEnded ? 0 : 1);
+        Trace.Note($"the run ends early: {state}");
+        HasEnded = true;
+    }
+
+    /// <summary>Lets a long time pass at once for all members. Their ticks would take too long.</summary>
+    public void PassTime(TimeSpan time)
+    {
+        Trace.Note($"{time.TotalDays:F0} days pass");
+        Skipped += time;
+        foreach (var machine in Cluster.Machines)
+        {
+            machine.Run?.Process.Time.Skip(time);
         }
     }
 

@@ -262,6 +262,13 @@ public sealed class BboltDatabase : IDisposable
         };
     }
 
+    /// <summary>Returns a walk with a <see cref="PageWalk.Device"/>, and drops the file from the cache first.</summary>
+    public PageWalk BeginDeviceWalk(BboltReadTransaction state, WalkOptions options)
+    {
+        _file.File.DropCache(0, _file.File.Length);
+        return new PageWalk(state.Source, options) { Device = new DeviceCheck(_file.File, state.Source) };
+    }
+
     /// <summary>
     /// Runs the full consistency check (bbolt check): every page below the high water mark is reachable once or free,
     /// keys are sorted, and separators match. Must not run during a write transaction.

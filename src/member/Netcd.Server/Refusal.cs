@@ -94,4 +94,7 @@ public enum Refusal : byte
 
     /// <summary>The request was carried out, but its answer needs a damaged record.</summary>
     DamagedAnswer,
+
+    /// <summary>The only voter has damaged records, so it must stay the only one.</summary>
+    DamagedVoter,
 }

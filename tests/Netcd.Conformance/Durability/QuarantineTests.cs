@@ -105,12 +105,9 @@ public sealed partial class QuarantineTests
         victim.OwnFlags = ["--auto-repair=false"];
         await AssertQuarantineAsync(victim, "off");
 
-        // A disk may give the right bytes at the next attempt.
+        // A disk may give the right bytes at the next attempt. The member still prefers a peer's.
         await victim.KillAsync();
         await file.ReplaceAsync(Wrong, Right);
-        await AssertQuarantineAsync(victim, "off");
-
-        await victim.KillAsync();
         victim.OwnFlags = [];
         victim.Launch();
         await AssertRepairedAsync(cluster, victim);
@@ -118,10 +115,75 @@ public sealed partial class QuarantineTests
         await file.ReplaceAsync(Right, Wrong);
         await AssertQuarantineAsync(victim, "returned");
 
+        await victim.Server.WaitForLogAsync("run: etcdctl", Limit);
         await victim.StopAsync();
         await ReplaceAsync(cluster, victim, Advice().Match(victim.Server.Log).Groups[1].Value);
         await cluster.WaitHealthyAsync();
         Assert.Equal(Right, await GetAsync(victim.Client));
+    }
+
+    [Fact]
+    public async Task Two_damaged_members_are_repaired_from_the_third()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
+        var victims = cluster.Members.Skip(1).ToList();
+        await DamageTogetherAsync(cluster, victims);
+
+        await Task.WhenAll(victims.Select(static one => one.Server.WaitForLogAsync(Repaired, Limit)));
+
+        await cluster.WaitHealthyAsync();
+        await cluster.AssertSameHashesAsync();
+        Assert.Equal(Right, await GetAsync(victims[0].Client));
+    }
+
+    [Fact]
+    public async Task Members_that_are_all_in_quarantine_serve_again_when_their_files_are_sound()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Flags = ["--auto-repair=false"] });
+        await DamageTogetherAsync(cluster, cluster.Members);
+        await Task.WhenAll(cluster.Members.Select(static one => one.Server.WaitForLogAsync("this member stays in quarantine", Limit)));
+
+        await Task.WhenAll(cluster.Members.Select(static one => new DamagedFile(one.DataDirectory).ReplaceAsync(Wrong, Right)));
+
+        await cluster.WaitHealthyAsync();
+        foreach (var member in cluster.Members)
+        {
+            Assert.Equal(Right, await GetAsync(member.Client));
+            Assert.False(File.Exists(member.DataDirectory + "/member/damage"));
+        }
+    }
+
+    [Fact]
+    public async Task Without_a_sound_member_the_printed_command_gives_the_data()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
+        await DamageTogetherAsync(cluster, cluster.Members);
+        var member = cluster.Members[0];
+        await member.Server.WaitForLogAsync("this member stays in quarantine", Limit);
+        await member.StopAsync();
+
+        var command = SalvageAdvice().Match(member.Server.Log).Groups[1].Value;
+        _ = (await ProcessRunner.RunAsync("sh", ["-c", $"cd {cluster.PathOf("")} && PATH={Path.GetDirectoryName(Programs.NetcdUtl)}:$PATH {command}"])).Success;
+
+        Assert.DoesNotContain("member replace", member.Server.Log, StringComparison.Ordinal);
+        Assert.Contains(Right, await File.ReadAllTextAsync(cluster.PathOf("salvaged.db")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_member_that_a_majority_has_outvoted_does_not_trust_its_own_checksums()
+    {
+        await using var cluster = await StartAsync(new ClusterOptions(ServerKind.Go, ServerKind.Netcd, ServerKind.Netcd));
+        var victim = cluster.Members[0];
+        await victim.StopAsync();
+        await new DamagedFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
+        (victim.Kind, victim.OwnFlags) = (ServerKind.Netcd, ["--auto-repair=false"]);
+        await AssertQuarantineAsync(victim, "off");
+
+        // Its first look at its own file would come after two election timeouts.
+        await Task.Delay(TimeSpan.FromSeconds(4));
+
+        Assert.Contains("QUARANTINE", await PageAsync(victim, "readyz", HttpStatusCode.ServiceUnavailable), StringComparison.Ordinal);
+        Assert.DoesNotContain("checksums again", victim.Server.Log, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -172,10 +234,30 @@ public sealed partial class QuarantineTests
         await member.StartAsync();
         Assert.Equal("sound\n", await cluster.Ctl().OkAsync("get", "bob", "--print-value-only"));
         Assert.Contains("netcd_damaged{file=\"database\"} 1", await PageAsync(member, "metrics"), StringComparison.Ordinal);
+        string[] growth = ["member", "add", "second", "--learner", "--peer-urls=http://127.0.0.1:1"];
+        Assert.Contains("so the cluster cannot grow", (await cluster.Ctl().RunAsync(growth)).Error, StringComparison.Ordinal);
         await member.Client.CompactAsync((await member.Client.PutAsync(Key, Right)).Header.Revision, physical: true);
         await member.Server.WaitForLogAsync("the database has no damaged record any more", Limit);
+        await cluster.Ctl().OkAsync(growth);
         await cluster.Ctl().OkAsync("snapshot", "save", backup);
         Assert.False(File.Exists(member.DataDirectory + "/member/damage"));
+    }
+
+    [Fact]
+    public async Task A_lone_member_starts_if_its_defragmentation_at_the_start_finds_damage()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1) with { Flags = ["--index-checkpoint-threshold-megabytes=0"] });
+        var member = cluster.Members[0];
+        await member.Client.PutAsync("freed", new string('v', 1_400_000));
+        await member.Client.CompactAsync((await member.Client.PutAsync("freed", "")).Header.Revision, physical: true);
+        await member.StopAsync();
+        await new DamagedFile(member.DataDirectory).ReplaceAsync(Right, Wrong);
+        member.OwnFlags = ["--bootstrap-defrag-threshold-megabytes=1"];
+
+        await member.StartAsync();
+
+        Assert.Contains("the copied records do not match", member.Server.Log, StringComparison.Ordinal);
+        Assert.Equal("sound\n", await cluster.Ctl().OkAsync("get", "bob", "--print-value-only"));
     }
 
     [Fact]
@@ -248,6 +330,9 @@ public sealed partial class QuarantineTests
         await learner.Server.WaitForLogAsync("the only voter has another hash than this learner", Limit);
         Assert.Equal(Right, await GetAsync(learner.Client, isSerializable: true));
         Assert.False(File.Exists(learner.DataDirectory + "/member/damage"));
+        await Assert.ThrowsAsync<GrpcException>(() => GetAsync(voter.Client));
+        var promotion = await new Etcdctl(voter.ClientUrl).RunAsync("member", "promote", $"{(await learner.Client.StatusAsync()).Header.MemberId:x}");
+        Assert.Contains("so the cluster cannot grow", promotion.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -294,6 +379,17 @@ public sealed partial class QuarantineTests
 
     [GeneratedRegex("run: etcdctl ([^\"]+)\"", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Advice();
+
+    [GeneratedRegex("run: (etcdutl salvage [^\"]+)\"", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex SalvageAdvice();
+
+    private static async Task DamageTogetherAsync(EtcdCluster cluster, IReadOnlyList<ManagedMember> victims)
+    {
+        cluster.ExpectFailures();
+        await Task.WhenAll(victims.Select(static one => one.KillAsync()));
+        await Task.WhenAll(victims.Select(static one => new DamagedFile(one.DataDirectory).ReplaceAsync(Right, Wrong)));
+        victims.ToList().ForEach(static one => one.Launch());
+    }
 
     private static async Task<EtcdCluster> StartAsync(ClusterOptions options)
     {

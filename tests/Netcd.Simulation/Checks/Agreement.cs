@@ -27,7 +27,7 @@ internal sealed class Agreement(World world)
 
     public void CompareHash(MemberRun run)
     {
-        if (run.HasDamage || (world.DatabaseDamages.WasDamaged(run.Machine) && run.Member.Damage.Mark.RepairedAt is null))
+        if (world.DatabaseDamages.MayHashDamage(run.Machine))
         {
             return;
         }

@@ -1,5 +1,8 @@
+using Netcd.Base.Records;
 using Netcd.Server.States;
 using Netcd.Simulation.Cluster;
+using Netcd.Simulation.Faults;
+using Netcd.Simulation.Running;
 
 namespace Netcd.Simulation.Checks;
 
@@ -8,7 +11,18 @@ internal sealed class StateChecks(World world)
 {
     private readonly Dictionary<Machine, (MemberRun Run, MemberState State)> _last = [];
 
-    public void Start() => world.Cluster.Stepped += Check;
+    public void Start()
+    {
+        world.Cluster.Stepped += Check;
+        world.Cluster.Applying += (run, entry) =>
+        {
+            CountInQuarantine(run, RareStates.ChangeInQuarantine, entry.Type != EntryType.Normal && entry.Index.Value > (ulong)world.Setup.Members);
+            CountInQuarantine(run, RareStates.LeaderInQuarantine, entry.Data.IsEmpty && run.Member.Leader == run.Member.Id);
+        };
+        world.Landmarks.Reached += (run, place) => CountInQuarantine(run, RareStates.SnapshotInQuarantine, place == Landmarks.SnapshotArrives);
+        world.Cluster.Opened += run =>
+            CountInQuarantine(run, RareStates.TwoInQuarantine, world.Cluster.Running.Count(static one => one.Member.State.LacksDatabase) > 1);
+    }
 
     private static bool MayFollow(MemberState before, MemberState after) => (before, after) switch
     {
@@ -39,6 +53,14 @@ internal sealed class StateChecks(World world)
             MemberState.Removed or MemberState.EnteringQuarantine when !member.State.Withdrawal.IsCompleted => "keeps its clients",
             _ => null,
         };
+    }
+
+    private void CountInQuarantine(MemberRun run, string pair, bool holds)
+    {
+        if (holds && run is { IsOpen: true, Member.State.LacksDatabase: true })
+        {
+            world.Tally.Add(pair);
+        }
     }
 
     private void Check(MemberRun run)

@@ -59,7 +59,7 @@ internal sealed class TornLogs(World world, Prng prng)
 
     private void Look(MemberRun run)
     {
-        if (run.Machine == world.DatabaseDamages.WithDamagedLog)
+        if (run.Machine == world.IdleDamages.WithDamagedLog)
         {
             return;
         }

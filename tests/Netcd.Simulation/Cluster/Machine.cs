@@ -97,7 +97,7 @@ internal sealed class Machine(World world, int index, Prng prng)
         }
         else
         {
-            world.Tally.Add("restarts after a failure of the disk", Disk.Failures > 0 ? 1 : 0);
+            world.Tally.Add(RareStates.FailedDiskRestart, Disk.Failures > 0 ? 1 : 0);
             Disk.ForgetProcess();
         }
 
@@ -117,6 +117,27 @@ internal sealed class Machine(World world, int index, Prng prng)
     {
         _plannedEnding = ending;
         Disk.CutPowerAtChange(Disk.Changes + changes);
+    }
+
+    /// <summary>Damages a file. Without wrong bytes, the block cannot be read.</summary>
+    public void Spoil(string path, long at, byte[] wrong, string what, bool isCached)
+    {
+        world.Trace.Note($"fault: {what}: {wrong.Length} bytes at {at} of {path} at {Name}{(isCached ? ", beneath the cache" : "")}");
+        world.Tally.Add(what);
+        world.Tally.Add("damages beneath the cache", isCached ? 1 : 0);
+        world.HasHadFault = true;
+        if (wrong.Length == 0)
+        {
+            Disk.BreakBlock(path, at, isCached);
+        }
+        else if (isCached)
+        {
+            Disk.DamageMedium(path, at, wrong);
+        }
+        else
+        {
+            Disk.Damage(path, at, wrong);
+        }
     }
 
     internal void CrashAsPlanned(MemberRun run)

@@ -45,6 +45,7 @@ internal sealed class MemberRun : IAccessLogOutput
         {
             Pace = world.HealedAt is null ? Paces.Draw(prng, world.Setup) : Paces.Healthy(prng),
         };
+        Process.Time.Skip(world.Skipped);
         Transport = new PeerTransport(new PeerOptions
         {
             Time = Process.Time,
@@ -84,6 +85,9 @@ internal sealed class MemberRun : IAccessLogOutput
 
     /// <summary>Whether its database may be damaged, or it has none.</summary>
     public bool HasDamage => _world.DatabaseDamages.IsSuspect(Machine);
+
+    /// <summary>Whether it has found damage. Its answers may arrive after the next process has repaired that.</summary>
+    public bool HasHadDamage => _member?.State.IsQuarantined == true;
 
     /// <summary>When it last received a snapshot; null if it never did.</summary>
     public TimeSpan? SnapshotAt { get; set; }

@@ -1,63 +1,58 @@
 using Netcd.Base;
-using Netcd.Bbolt;
-using Netcd.Disk;
-using Netcd.Server.Boot;
+using Netcd.Base.Records;
+using Netcd.Raft.ConfChanges;
 using Netcd.Server.Damage;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
-using Netcd.Store.Checksums;
-using Netcd.Store.Ranges;
-using Netcd.Store.Schema;
 using Netcd.Store.Storage;
-using Netcd.TestKit.Disk;
+using static Netcd.Simulation.Faults.DatabaseFiles;
 
 namespace Netcd.Simulation.Faults;
 
 /// <summary>
-/// In some runs, damages the synced database of one member of three or more, whether it runs or not. The clients' model finds wrong
-/// answers and lost writes. This checks the rest: no other member goes into quarantine, no restart forgets one, and the database is
-/// repaired unless the damage is harmless. In other runs, it takes away checksums, as a commit of etcd does.
+/// In some runs, damages synced databases while clients work: up to three times, at any members, whether they run or not. The clients'
+/// model finds wrong answers and lost writes. This checks the rest: no sound member goes into quarantine, no restart forgets one, and
+/// it ends unless it needs an operator. In other runs, it takes away checksums, as a commit of etcd does.
 /// </summary>
 internal sealed class DatabaseDamages(World world, Prng prng)
 {
     private const int SectorBytes = 512;
-    private static readonly DataLayout Layout = new("/data", null);
 
     private readonly bool _erasesSeals = prng.Percent(15);
-    private Machine? _victim;
+
+    // The machines whose databases may be damaged now, each with its last repair before that.
+    private readonly Dictionary<Machine, DateTimeOffset?> _suspects = [];
+
+    // Also those whose damage was harmless. They may have hashed it.
+    private readonly HashSet<Machine> _unrepaired = [];
+    private readonly HashSet<Machine> _lifted = [];
+    private readonly Dictionary<Machine, int> _strikes = [];
     private int _crashesLeft = 3;
 
-    // The victim's file a while before the damage.
-    private byte[] _earlier = [];
+    /// <summary>Whether the run damages databases. The checks that raise the CORRUPT alarm are off then.</summary>
+    public bool IsOn => world.Setup.DamagesDatabase && !world.OtherReleases.DeletesSnapshotFiles && world.Request.CrashStatesFolder is null;
 
-    /// <summary>Whether the run damages a database. The checks that raise the CORRUPT alarm are off then.</summary>
-    private bool IsOn => world.Setup.DamagesDatabase && !world.ChangesMembers && !world.OtherReleases.DeletesSnapshotFiles
-        && world.Request.CrashStatesFolder is null;
+    /// <summary>Whether a database may wait for its repair.</summary>
+    public bool HasSuspect => _suspects.Keys.Any(static machine => !machine.IsRemoved);
 
-    /// <summary>The machine whose database may be damaged now; null if there is none.</summary>
-    private Machine? Suspect { get; set; }
+    /// <summary>Whether checks must not read a machine's database.</summary>
+    public bool IsSuspect(Machine machine) => _suspects.ContainsKey(machine);
 
-    /// <summary>Whether checks must not read a machine's database, or trust its hashes.</summary>
-    public bool IsSuspect(Machine machine) => machine == Suspect;
-
-    public bool WasDamaged(Machine machine) => machine == _victim;
-
-    /// <summary>Whether a database waits for its repair. A majority must stay sound meanwhile.</summary>
-    public bool HasSuspect => Suspect is not null;
-
-    /// <summary>The machine whose log was damaged while it ran. A power cut can undo the deletion of that file.</summary>
-    public Machine? WithDamagedLog { get; private set; }
+    /// <summary>Whether a machine's hashes may be of damaged bytes.</summary>
+    public bool MayHashDamage(Machine machine) => _unrepaired.Contains(machine);
 
     public void Start()
     {
         world.Cluster.Opened += OnOpened;
-        var at = world.Setup.Duration * (prng.Next(10, 80) / 100.0);
-        if (IsOn && prng.Percent(80))
+        world.Cluster.Applying += OnApplying;
+        for (var left = IsOn ? prng.Pick([0, 1, 1, 1, 2, 2, 3]) : 0; left > 0; left--)
         {
-            var machine = prng.Next(world.Setup.Members);
-            world.Outside.After(at * (prng.Next(50, 99) / 100.0), "look", () => _earlier = Content(world.Cluster.Machines[machine]));
-            world.Outside.After(at, "fault", () => Damage(world.Cluster.Machines[machine]));
+            var (at, choice, earlier) = (world.Setup.Duration * (prng.Next(10, 95) / 100.0), prng.Next(840), Array.Empty<byte>());
+            Machine? machine = null;
+            world.Outside.After(at * (prng.Next(50, 99) / 100.0), "look", () =>
+                earlier = Content(machine = world.Cluster.Machines[choice % world.Cluster.Machines.Count]));
+            world.Outside.After(at, "fault", () => Damage(machine!, earlier)); // The look comes first.
         }
     }
 
@@ -67,283 +62,170 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         {
             CrashSoon(machine, changesMax: 20);
         }
-        else if (_erasesSeals && machine != _victim && world.HealedAt is null && prng.Percent(50) && Content(machine).Length > 0)
+        else if (_erasesSeals && !_unrepaired.Contains(machine) && world.HealedAt is null && prng.Percent(50) && Content(machine).Length > 0)
         {
-            EraseSeal(machine);
+            world.Tally.Add("checksums erased", TryEraseSeal(machine) ? 1 : 0);
         }
     }
 
     /// <summary>Called when a member asks to be opened again.</summary>
     public void OnReopen(MemberRun run)
     {
-        world.Tally.Add(run.Member.State.LacksDatabase ? "databases fetched" : "quarantines of running members");
-        if (run.Machine != _victim)
+        var (machine, mark) = (run.Machine, run.Member.Damage.Mark);
+        if (!_unrepaired.Contains(machine))
         {
-            world.Fail("quarantine", $"{run.Machine.Name} is sound, but finds: {run.Member.Damage.Mark.Database}");
+            world.Fail("quarantine", $"{machine.Name} is sound, but finds: {mark.Database}");
+        }
+        else if (!mark.IsQuarantined)
+        {
+            world.Tally.Add(RareStates.SoundAgain);
+            _lifted.Add(machine);
         }
         else if (!DamageMark.Read(run.Disk.CrashKeepNothing(), Layout).IsQuarantined)
         {
-            world.Fail("quarantine", $"{run.Machine.Name} would forget its quarantine in a power cut");
+            world.Fail("quarantine", $"{machine.Name} would forget its quarantine in a power cut");
+        }
+        else
+        {
+            world.Tally.Add(run.Member.State.LacksDatabase ? "databases fetched" : "quarantines of running members");
         }
     }
 
-    /// <summary>Runs after the faults, when all members serve.</summary>
-    public async Task FinishAsync()
+    /// <summary>Runs when all members serve. Waits until each damage has been repaired, or has turned out to be harmless.</summary>
+    public async Task SettleAsync()
     {
         var convergence = new Convergence(world);
-        if (IsOn && _victim is null && prng.Percent(60))
-        {
-            await DamageWithoutSealAsync(prng.Pick(world.Cluster.Machines));
-        }
-        else if (IsOn && _victim is null && prng.Pick(world.Cluster.Machines) is var idle && IsSealed(idle) && LiveValue(idle, Content(idle)) is { } at)
-        {
-            // Busy clients soon have a page rewritten. Here only the scrub can help.
-            world.CalmAt = null;
-            Strike(idle, at, prng.Percent(30) ? [] : [(byte)~Content(idle)[at]], "damaged values of idle members", isCached: true);
-        }
 
         // Nothing may ever read the damaged page, except the scrub.
-        while (Suspect is { } machine && (!convergence.IsReached() || !IsWhole(machine)))
+        while (_suspects.Keys.Where(static machine => !machine.IsRemoved).ToList() is [_, ..] open
+            && !(convergence.IsReached() && open.TrueForAll(IsWhole)))
         {
             await world.DelayAsync(TimeSpan.FromMilliseconds(200));
         }
 
         // A snapshot would find a bad sector in a free page, and the clients of the last round expect no quarantine.
-        Suspect?.Disk.MendBlocks(Layout.Database);
-        world.Tally.Add("harmless damages", Suspect is null ? 0 : 1);
-        Suspect = null;
-        if (_victim is not null)
+        foreach (var machine in _suspects.Keys.Where(static machine => !machine.IsRemoved).ToList())
+        {
+            world.Tally.Add("harmless damages");
+            machine.Disk.MendBlocks(Layout.Database);
+            _suspects.Remove(machine);
+        }
+
+        if (_strikes.Count > 0)
         {
             world.CalmAt = world.Now;
         }
 
         await convergence.WaitAsync();
-        await (world.Setup.DamagesDatabase ? DamageLogAsync(prng.Pick(world.Cluster.Running.ToList())) : Task.CompletedTask);
     }
 
-    public string Describe() => $"{Suspect?.Name ?? "nobody"} waits for a repair ({Suspect?.Run?.Member.Damage.Obstacle})\n";
-
-    private static byte[] Content(Machine machine, string? path = null)
+    /// <summary>
+    /// Whether a member is right to stay in quarantine: its damage has returned, or no member that serves can vouch for a database.
+    /// </summary>
+    public bool NeedsOperator()
     {
-        var disk = machine.Disk.Kill();
-        if (!disk.FileExists(path ??= Layout.Database))
-        {
-            return [];
-        }
-
-        using var file = disk.Open(path, DiskOpenMode.Read);
-        var bytes = new byte[file.Length];
-        file.Read(0, bytes);
-        return bytes;
+        var members = world.Cluster.Running.Where(static run => !run.Machine.IsRemoved).ToList();
+        var (sick, serving) = (members.FindAll(static run => run.Member.State.LacksDatabase), members.FindAll(static run => run.IsServing));
+        var hasSource = serving.Count >= 2 || serving.Exists(static run => run.Member.Store.Backend.IsConfirmed);
+        return sick.Count > 0 && sick.TrueForAll(run => !IsSoundAgain(run)
+            && (!hasSource || (run.Member.Damage.Obstacle == RepairObstacle.Returned && _strikes[run.Machine] > 1)));
     }
 
-    // In the cache and on the medium.
-    private static bool IsWhole(Machine machine) =>
-        machine.Run?.Member.Store.Backend.IsConfirmed == true && IsWhole(machine.Disk.Kill()) && IsWhole(machine.Disk.CrashKeepNothing());
+    public string Describe() => string.Concat(_suspects.Keys.Select(static machine =>
+        $"{machine.Name} waits for a repair ({(machine.Run is { IsOpen: true } run ? run.Member.Damage.Obstacle : null)})\n"));
 
-    private static bool IsWhole(SimDisk disk)
+    /// <summary>Damages a database. Without wrong bytes, the block cannot be read.</summary>
+    public void Strike(Machine machine, long at, byte[] wrong, string what, bool isCached)
     {
-        try
-        {
-            BackendFile.Check(disk, Layout.Database);
-            using var database = BboltDatabase.Open(disk, Layout.Database, new BboltOptions { ReadOnly = true });
-            SealCheck.Run(database);
-            using var state = database.BeginRead();
-            return Enumerable.Range(0, Buckets.Count).All(id => state.TryGetBucket(Buckets.NameOf((BucketId)id), out _));
-        }
-        catch (CorruptionException)
-        {
-            return false;
-        }
+        var repaired = DamageMark.Read(machine.Disk.Kill(), Layout).RepairedAt;
+        world.Tally.Add(RareStates.SecondDamage, repaired is null ? 0 : 1);
+        machine.Spoil(Layout.Database, at, wrong, what, isCached);
+        _suspects[machine] = repaired;
+        _strikes[machine] = _strikes.GetValueOrDefault(machine) + 1;
+        _unrepaired.Add(machine);
+        _lifted.Remove(machine);
     }
 
-    private void Damage(Machine machine)
+    private static bool IsSoundAgain(MemberRun run) => run.Member.Damage.Mark.ShowsInChecksums && IsWhole(run.Machine) && IsSealed(run.Machine)
+        && BackendFile.Check(run.Disk.Kill(), Layout.Database) >= Recovery.NewestSnapshotOn(run.Disk);
+
+    private static int VotersOf(MemberRun run) => run.Member.Core.Cluster.Configuration.Voters.Count;
+
+    private void Damage(Machine machine, byte[] earlier)
     {
         var bytes = Content(machine);
         var page = Backend.NewDatabasePageBytes;
 
-        // Until its first commit, a file that has come from elsewhere has no checksums.
-        if (world.HealedAt is not null || bytes.Length == 0 || !IsSealed(machine) || !world.LogDamages.AreLogsWhole())
+        // The clients' model does not know what the only voter refuses.
+        var hasVoters = world.Cluster.Members.Count(one => !one.IsLearner && !world.Cluster.IsRemoved(one.Id)) >= 2
+            && (machine.Run is { IsOpen: true } run ? VotersOf(run) >= 2 : !world.ChangesMembers);
+        if (world.HealedAt is not null || bytes.Length == 0 || !hasVoters || IsSuspect(machine) || machine.IsRemoved || !IsSealed(machine)
+            || !world.LogDamages.AreLogsWhole())
         {
             return;
         }
 
         var used = Enumerable.Range(0, bytes.Length).Where(at => bytes[at] != 0).ToList();
-        var changed = Enumerable.Range(0, Math.Min(bytes.Length, _earlier.Length) / page)
-            .Where(one => !bytes.AsSpan(one * page, page).SequenceEqual(_earlier.AsSpan(one * page, page))).ToList();
-        var (at, kind) = (prng.Percent(50) && LiveValue(machine, bytes) is { } value ? value : prng.Pick(used), prng.Next(100));
+        var changed = Enumerable.Range(0, Math.Min(bytes.Length, earlier.Length) / page)
+            .Where(one => !bytes.AsSpan(one * page, page).SequenceEqual(earlier.AsSpan(one * page, page))).ToList();
+        var (at, kind) = (prng.Percent(50) && LiveValue(machine, prng) is { } value ? value.At : prng.Pick(used), prng.Next(100));
         var sector = new byte[SectorBytes];
         prng.Fill(prng.Percent(50) ? sector : []);
         (at, var wrong, var what) = kind < 25 && changed.Count > 0 && prng.Pick(changed) * page is var lost
-            ? (lost, _earlier[lost..(lost + page)], "lost writes of pages")
-            : kind is >= 25 and < 40 ? (at, [], "unreadable blocks of databases")
-            : kind < 55 ? (at / SectorBytes * SectorBytes, sector, "damaged sectors of databases")
+            ? (lost, earlier[lost..(lost + page)], "lost writes of pages")
+            : kind is >= 25 and < 45 ? (at, [], "unreadable blocks of databases")
+            : kind < 60 ? (at / SectorBytes * SectorBytes, sector, "damaged sectors of databases")
             : (at, [(byte)(bytes[at] ^ (1 << prng.Next(8)))], "flipped bits in databases");
+
+        // That is also what a member sees of SIGBUS.
         if (prng.Percent(30))
         {
             machine.End(Ending.Killed);
         }
 
         Strike(machine, at, wrong, what, isCached: prng.Percent(50));
-    }
-
-    private void Strike(Machine machine, long at, byte[] wrong, string what, bool isCached)
-    {
-        Spoil(machine, Layout.Database, at, wrong, what, isCached);
-        Suspect = _victim = machine;
-    }
-
-    // Without wrong bytes, the block cannot be read.
-    private void Spoil(Machine machine, string path, long at, byte[] wrong, string what, bool isCached)
-    {
-        world.Trace.Note($"fault: {what}: {wrong.Length} bytes at {at} of {path} at {machine.Name}{(isCached ? ", beneath the cache" : "")}");
-        world.Tally.Add(what);
-        world.Tally.Add("damages beneath the cache", isCached ? 1 : 0);
-        world.HasHadFault = true;
-        if (wrong.Length == 0)
+        if (wrong.Length == 0 && prng.Percent(50))
         {
-            machine.Disk.BreakBlock(path, at, isCached);
-        }
-        else if (isCached)
-        {
-            machine.Disk.DamageMedium(path, at, wrong);
-        }
-        else
-        {
-            machine.Disk.Damage(path, at, wrong);
+            world.Outside.After(prng.WildTime(100, 10_000), "fault", () => machine.Disk.MendBlocks(Layout.Database));
         }
     }
 
-    private static bool IsSealed(Machine machine)
+    private void OnApplying(MemberRun run, Entry entry)
     {
-        var disk = machine.Disk.CrashKeepNothing();
-        if (!disk.FileExists(Layout.Database) || DatabaseOutline.Read(disk, Layout.Database) == DatabaseOutline.Empty)
+        if (entry.Type == EntryType.ConfChange && _suspects.Count > 0 && VotersOf(run) <= 2
+            && ConfChangeCodec.Read(entry.Data.Span) is { Type: ConfChangeType.RemoveNode } removal
+            && run.Member.Core.Cluster.Configuration.Voters.Contains(removal.MemberId)
+            && _suspects.Keys.Any(machine => machine.Id != removal.MemberId && run.Member.Core.Cluster.Configuration.Voters.Contains(machine.Id)))
         {
-            return false;
+            world.End("damaged members that become the only voter");
         }
-
-        using var database = BboltDatabase.Open(disk, Layout.Database, new BboltOptions { ReadOnly = true });
-        return Seal.Read(database) is not null;
-    }
-
-    // The offset of the last byte in the value of a live key.
-    private int? LiveValue(Machine machine, byte[] bytes)
-    {
-        if (machine.Run is not { IsUp: true, IsOpen: true, Member.Store: var store }
-            || store.Range(new RangeQuery { Key = [0], RangeEnd = [0] }, out var keys) != Store.Mvcc.StoreStatus.Ok || keys is null)
-        {
-            return null;
-        }
-
-        var found = Enumerable.Range(0, keys.KvCount).Where(one => keys.KeyValueAt(one) is { Value.Length: > 0, Lease.IsNone: true })
-            .Select(one => keys.Records[one]).Where(static record => record.Position >= 0).ToList();
-        keys.Release();
-        return found.Count > 0 && prng.Pick(found) is var record && record.Position + record.Length <= bytes.Length
-            ? (int)record.Position + record.Length - 1
-            : null;
-    }
-
-    // etcd has run on the file. Only the other members can tell that a value is wrong.
-    private async Task DamageWithoutSealAsync(Machine machine)
-    {
-        if (LiveValue(machine, Content(machine)) is not { } at || machine.Run is not { } run || run.Member.Store.Backend.DirtyBytes > 0
-            || world.Cluster.Running.Any(static one => one.Member.Store.IsCompacting || !one.Member.Store.Backend.IsConfirmed))
-        {
-            return;
-        }
-
-        world.CalmAt = null;
-        machine.End(Ending.Killed);
-        var wrong = (byte)(Content(machine)[at] ^ 1);
-        EraseSeal(machine);
-        Strike(machine, at, [wrong], "flipped bits without checksums", isCached: false);
-
-        // A leader's snapshot replaces the damaged file too. The end of the run still checks what is in its place.
-        var isReplaced = false;
-        world.Landmarks.Reached += (other, place) => isReplaced |= other.Machine == machine && place == "applyAfterOpenSnapshot";
-        while (Suspect is not null && !isReplaced)
-        {
-            if (machine.Run is { IsServing: true })
-            {
-                world.Fail("quarantine", $"{machine.Name} serves a value that a majority does not have");
-            }
-
-            await world.DelayAsync(TimeSpan.FromMilliseconds(20));
-        }
-    }
-
-    private void EraseSeal(Machine machine)
-    {
-        var disk = machine.Disk.Kill();
-        if (DatabaseOutline.Read(disk, Layout.Database) != DatabaseOutline.Empty)
-        {
-            using (var database = BboltDatabase.Open(disk, Layout.Database, new BboltOptions()))
-            using (var transaction = database.BeginWrite())
-            {
-                transaction.Commit();
-            }
-
-            world.Tally.Add("checksums erased");
-            machine.ReplaceDisk(disk);
-        }
-    }
-
-    // The member must get rid of the file while it runs, also in an idle cluster.
-    private async Task DamageLogAsync(MemberRun run)
-    {
-        var segments = run.Disk.List(Layout.Wal).Where(static name => name.EndsWith(".wal", StringComparison.Ordinal)).ToList();
-        var snapshot = run.Disk.List(Layout.Snapshots).LastOrDefault(static name => name.EndsWith(".snap", StringComparison.Ordinal));
-        var (path, what) = snapshot is not null && prng.Percent(30) ? ($"{Layout.Snapshots}/{snapshot}", "damaged snapshot files")
-            : segments.Count > 1 && prng.Percent(50) ? ($"{Layout.Wal}/{prng.Pick(segments[..^1])}", "damaged old segments")
-            : ($"{Layout.Wal}/{segments[^1]}", "damaged last segments");
-
-        // The second record of a segment has the member's ID.
-        const int At = 40;
-        var (bytes, newest) = (Content(run.Machine, path), Recovery.NewestSnapshotOn(run.Disk));
-        if (bytes.Length <= At)
-        {
-            return;
-        }
-
-        WithDamagedLog = run.Machine;
-        Spoil(run.Machine, path, At, prng.Percent(30) ? [] : [(byte)(bytes[At] ^ (1 << prng.Next(8)))], what, isCached: true);
-        while (run.Member.Damage.Mark.Log is not null
-            || (path.EndsWith(".wal", StringComparison.Ordinal) ? IsDamaged(path) : Recovery.NewestSnapshotOn(run.Disk) == newest))
-        {
-            await world.DelayAsync(TimeSpan.FromMilliseconds(200));
-        }
-
-        // A write to its block mends a segment, once Linux has written that back.
-        if (run.Disk.FileExists(path))
-        {
-            using var file = run.Disk.Open(path, DiskOpenMode.ReadWrite);
-            file.SyncData();
-        }
-
-        bool IsDamaged(string segment) =>
-            run.Disk.FileExists(segment) && !run.Disk.MediumHas(segment, At, bytes[At]);
     }
 
     private void OnOpened(MemberRun run)
     {
-        var (machine, damage) = (run.Machine, run.Member.Damage);
-        if (run.Member.State.LacksDatabase && machine != _victim)
+        var (machine, mark) = (run.Machine, run.Member.Damage.Mark);
+        if (run.Member.State.LacksDatabase && !_unrepaired.Contains(machine))
         {
-            world.Fail("quarantine", $"{machine.Name} is sound, but finds at its start: {damage.Mark.Database}");
+            world.Fail("quarantine", $"{machine.Name} is sound, but finds at its start: {mark.Database}");
         }
         else if (run.Member.State.LacksDatabase)
         {
             world.Tally.Add("starts in quarantine");
             CrashSoon(machine, changesMax: 80);
         }
-        else if (machine == Suspect && damage.Mark.RepairedAt is not null)
+        else if (_suspects.TryGetValue(machine, out var before) && mark.RepairedAt != before)
         {
             world.Tally.Add("repairs");
-            Suspect = null;
+            _suspects.Remove(machine);
+            _unrepaired.Remove(machine);
             if (!run.Disk.FileExists(RepairFiles.DamagedIn(Layout)))
             {
                 world.Fail("repair", $"{machine.Name} has not kept its damaged database");
             }
+        }
+        else if (_lifted.Remove(machine) && !IsWhole(machine))
+        {
+            world.Fail("quarantine", $"{machine.Name} has left its quarantine with a damaged database");
         }
     }
 

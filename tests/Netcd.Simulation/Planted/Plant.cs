@@ -248,6 +248,12 @@ public enum Plant
     /// <summary>The scrub reads the database from the page cache, which hides damage to the device.</summary>
     ScrubReadsCache,
 
+    /// <summary>A quarantine goes on although the database is sound again.</summary>
+    QuarantineNeverEnds,
+
+    /// <summary>Any majority confirms unchecked data, even against a member whose data is confirmed.</summary>
+    UncheckedDataConfirmed,
+
     // Key limits.
 
     /// <summary>Puts that are under way take no room, so several get the last key.</summary>

@@ -9,10 +9,13 @@ internal sealed record BatchResult(
     public static BatchResult Parse(string line) =>
         JsonSerializer.Deserialize<BatchResult>(line) ?? throw new JsonException("no result");
 
-    /// <summary>Prints the counts if they are wanted, and the last line.</summary>
-    public static void PrintEnd(Tally tally, ulong hash, bool showsCounts)
+    /// <summary>Prints the counts if they are wanted, and the last line. Returns false if a rare state was missed.</summary>
+    public static bool PrintEnd(Tally tally, ulong hash, SimCommand command)
     {
-        foreach (var (name, count) in showsCounts ? tally.All : [])
+        // With a fixed number of members, some cannot occur.
+        var missed = command.Request.Members is null ? RareStates.Missed(tally) : [];
+        missed.ForEach(static name => Console.WriteLine($"no seed has reached this state: {name}"));
+        foreach (var (name, count) in command.ShowsCounts ? tally.All : [])
         {
             Console.WriteLine($"{count,14} {name}");
         }
@@ -22,6 +25,7 @@ internal sealed record BatchResult(
             $"{tally[Tally.Seeds]} seeds, {tally[Tally.Failures]} failed, {tally[Tally.Operations]} checked operations, "
             + $"{tally[Tally.CrashStates]} crash states, {tally[Tally.Events]} events, {simulated:F0} s simulated in {processor:F1} s "
             + $"({simulated / processor:F0} times real time), trace {hash:x16}");
+        return missed.Count == 0;
     }
 
     public string ToLine() => JsonSerializer.Serialize(this);

@@ -40,8 +40,7 @@ internal sealed class Campaign(SimCommand command)
         var workers = Enumerable.Range(0, command.Jobs).Select(_ => new Thread(Work)).ToList();
         workers.ForEach(static worker => worker.Start());
         workers.ForEach(static worker => worker.Join());
-        BatchResult.PrintEnd(_tally, _hash, command.ShowsCounts);
-        return _hasFailed ? 1 : 0;
+        return BatchResult.PrintEnd(_tally, _hash, command) && !_hasFailed ? 0 : 1;
     }
 
     private void Plan(ulong first, ulong end, ulong size)

@@ -40,8 +40,7 @@ internal sealed class FaultSearch(SimCommand command, TimeSpan time)
         Console.WriteLine(proof is null
             ? $"the canary {command.Canary} was NOT found, so this search may be blind"
             : $"the canary {command.Canary} was found by the check \"{proof.Check}\" in seed {proof.Seed}");
-        BatchResult.PrintEnd(_tally, _hash, command.ShowsCounts);
-        return proof is not null && _failures.Count == 0 ? 0 : 1;
+        return BatchResult.PrintEnd(_tally, _hash, command) && proof is not null && _failures.Count == 0 ? 0 : 1;
     }
 
     private static CampaignWorker StartWorker(SimCommand options) => new([.. options.RunOptions, "--keep-going"]);

@@ -55,7 +55,7 @@ internal sealed class RunSetup
         Options = Options with { AutoDefragment = prng.Percent(Has(Theme.Upkeep) ? 60 : 8) ? DrawDefragmentRule(prng) : null };
         HasAccessLog = prng.Percent(30);
         LeaderPriorities = prng.Percent(Has(Theme.Disks) ? 25 : 6) ? [.. Enumerable.Range(0, 5).Select(_ => prng.Next(-2, 2))] : [0];
-        DamagesDatabase = Members >= 3 && Faults.Count > 0 && prng.Percent(40);
+        DamagesDatabase = Faults.Count > 0 && prng.Percent(40);
         Options = Options with
         {
             ScrubInterval = DamagesDatabase || prng.Percent(20) ? prng.WildTime(2000, 15_000) : Options.ScrubInterval,

@@ -14,8 +14,7 @@ internal sealed class SeedBatch(SimCommand command, CapturedPool pool)
     public int RunAndPrint()
     {
         var result = Run(static _ => { });
-        BatchResult.PrintEnd(_tally, result.Hash, command.ShowsCounts);
-        return result.Failures.Count == 0 ? 0 : 1;
+        return BatchResult.PrintEnd(_tally, result.Hash, command) && result.Failures.Count == 0 ? 0 : 1;
     }
 
     public BatchResult Run(Action<ulong> beginning)

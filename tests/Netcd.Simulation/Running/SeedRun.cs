@@ -79,15 +79,14 @@ internal sealed class SeedRun(World world, CapturedPool pool)
         {
             if (convergence.AwaitsRemovedVoter())
             {
-                world.Tally.Add("clusters that wait for a removed voter");
-                return;
+                world.End("clusters that wait for a removed voter");
             }
 
-            FailLate("convergence", convergence.Describe());
+            FailUnlessOperatorIsNeeded("convergence", convergence);
         }
-        else if (!Await("repair", world.DatabaseDamages.FinishAsync))
+        else if (!Await("repair", world.DatabaseDamages.SettleAsync))
         {
-            FailLate("repair", world.DatabaseDamages.Describe() + convergence.Describe());
+            FailUnlessOperatorIsNeeded("repair", convergence);
         }
         else if (!Await("progress", workload.FinishAsync))
         {
@@ -97,14 +96,33 @@ internal sealed class SeedRun(World world, CapturedPool pool)
         {
             FailLate("rest", checks.DescribeUnfinished());
         }
+        else if (!Await("idle", world.IdleDamages.RunAsync, 3 * ConvergenceMax))
+        {
+            FailLate("idle", world.IdleDamages.Describe() + convergence.Describe());
+        }
+    }
+
+    private void FailUnlessOperatorIsNeeded(string check, Convergence convergence)
+    {
+        if (world.DatabaseDamages.NeedsOperator())
+        {
+            world.End("quarantines that need an operator");
+        }
+
+        FailLate(check, world.DatabaseDamages.Describe() + convergence.Describe());
     }
 
     // False if the time is up. A pause cannot be healed, so the time counts from its end.
-    private bool Await(string name, Func<Task> work)
+    private bool Await(string name, Func<Task> work, TimeSpan? within = null)
     {
+        if (world.Failure is not null || world.HasEnded)
+        {
+            return true;
+        }
+
         Task? task = null;
         world.Outside.Post(name, () => task = world.GuardAsync(work));
-        return RunUntil(() => task is { IsCompleted: true }, world.ResumedAt - world.Now + ConvergenceMax);
+        return RunUntil(() => task is { IsCompleted: true }, world.ResumedAt - world.Now + (within ?? ConvergenceMax));
     }
 
     private void FailLate(string check, string state) =>
@@ -113,7 +131,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
     private bool RunUntil(Func<bool> isDone, TimeSpan within)
     {
         var scheduler = world.Scheduler;
-        var isOver = scheduler.RunUntil(() => world.Failure is not null || scheduler.Events > EventsMax || isDone(), within);
+        var isOver = scheduler.RunUntil(() => world.Failure is not null || world.HasEnded || scheduler.Events > EventsMax || isDone(), within);
         if (scheduler.Events > EventsMax)
         {
             world.Fail("spinning", $"more than {EventsMax} events");

@@ -29,6 +29,9 @@ public sealed class SimClock(SimProcess process, double rate) : TimeProvider
         return Boot.Ticks + (long)((now - _lost.Ticks - still) * rate);
     }
 
+    /// <summary>Lets time pass at once. A timer that is due then still waits for its true time.</summary>
+    public void Skip(TimeSpan time) => (_lost, WallOffset) = (_lost - time, WallOffset + time);
+
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         var timer = new SimTimer(process, callback, state);

@@ -187,6 +187,9 @@ internal static class ErrorTable
         (Refusal.Damaged, StatusCode.DataLoss, "netcd: the request needs a damaged value, and has had no effect"),
         (Refusal.DamagedAnswer, StatusCode.DataLoss,
             "netcd: the request was carried out, but its answer needs a damaged value"),
+        (Refusal.DamagedVoter, StatusCode.FailedPrecondition,
+            "netcd: the only voter has a damaged database, so the cluster cannot grow; overwrite or delete the keys "
+            + "that its log names, and compact"),
     ];
 
     private static IEnumerable<(Refusal Refusal, StatusCode Code, string Message)> RaftRows() =>

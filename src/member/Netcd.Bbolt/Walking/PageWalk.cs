@@ -62,7 +62,7 @@ public sealed class PageWalk
     /// <summary>The size of the pages that were read so far.</summary>
     public long ReadBytes { get; private set; }
 
-    /// <summary>Compares the pages that were read with the device, after the end. Only an audit has one.</summary>
+    /// <summary>Compares the pages that were read with the device, after the end; null if nobody asked.</summary>
     public DeviceCheck? Device { get; internal init; }
 
     /// <summary>Whether it has read all pages of the state.</summary>

@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Store.Storage;
 
@@ -32,7 +33,16 @@ internal static class StartDefragmentation
             return;
         }
 
-        backend.Defragment();
+        try
+        {
+            backend.Defragment();
+        }
+        catch (CorruptionException) when (backend.Options.Damage is { GoesOn: true })
+        {
+            // It is reported, and the only voter goes on with the file as it is.
+            return;
+        }
+
         log?.Log(
             RaftLogLevel.Information,
             "finished defragmenting directory",

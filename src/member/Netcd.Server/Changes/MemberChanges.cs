@@ -37,6 +37,9 @@ public sealed class MemberChanges
         _reconfiguration = new ReconfigurationCheck(new PeerHealth(core.Id, core.Options.Transport), core.Options.Time);
     }
 
+    // It could send a new member no snapshot, and beside a second voter it would go into quarantine.
+    private bool MayGrow => !_core.State.ToleratesDamage || _core.Damage.IsDatabaseSound;
+
     /// <summary>
     /// Adds a member or learner. The form of the URLs was already checked; everything else (duplicates, quorum,
     /// learners) is checked here.
@@ -46,6 +49,11 @@ public sealed class MemberChanges
         bool isLearner,
         CancellationToken cancellation) => _attempts.RunAsync(async basis =>
     {
+        if (!MayGrow)
+        {
+            return Reject("add", Refusal.DamagedVoter);
+        }
+
         var urls = ClusterIdentity.Sorted(peerUrls);
         var member = new ClusterMember(NewMemberId(urls), string.Empty, urls, [], isLearner);
         var refusal = await CheckQuorumAsync(
@@ -224,6 +232,7 @@ public sealed class MemberChanges
             refusal = LearnerPromotion.Check(await _intake.StatusAsync(), id);
         }
 
+        refusal = refusal == Refusal.None && !MayGrow ? Refusal.DamagedVoter : refusal;
         if (refusal == Refusal.None && _core.Options.StrictReconfigCheck)
         {
             refusal = _reconfiguration.MayPromote(MembersOf(basis));

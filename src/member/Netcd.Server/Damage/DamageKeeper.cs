@@ -130,6 +130,19 @@ public sealed class DamageKeeper : IDamageSink
         return isNew;
     }
 
+    /// <summary>Lets the next start use the database. Returns false if that cannot be stored.</summary>
+    internal bool LiftQuarantine()
+    {
+        var isLifted = Change(mark =>
+            mark with { Database = null, IsQuarantined = false, Records = [], KnownSince = null });
+        if (isLifted)
+        {
+            _options.Log?.Log(RaftLogLevel.Warning, "the database matches its checksums again; check the disk");
+        }
+
+        return isLifted;
+    }
+
     /// <summary>Notes what is wrong with the log or its snapshot file; null if nothing is any more.</summary>
     internal void NoteLog(string? problem)
     {

@@ -3,6 +3,7 @@ using System.Text;
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Server.Boot;
+using Netcd.Store.Checkpoints;
 using Netcd.Store.Checksums;
 
 namespace Netcd.Server.Damage;
@@ -50,6 +51,14 @@ public sealed record DamageMark
 
     /// <summary>Whether it stands in for a mark that could not be read, whose refusals are unknown.</summary>
     internal bool IsLost => Database?.EndsWith(LostText, StringComparison.Ordinal) == true;
+
+    /// <summary>
+    /// Whether the damage is gone once the database matches its checksums. Data that a majority has outvoted matches
+    /// them all along, and so does what a member has computed from a wrong index.
+    /// </summary>
+    internal bool ShowsInChecksums => Database is { } text && !IsLost
+        && !text.Contains(OutvotedText, StringComparison.Ordinal)
+        && !text.Contains(CheckpointOptions.DifferenceText, StringComparison.Ordinal);
 
     internal static string PathIn(DataLayout layout) => layout.Member + "/damage";
 

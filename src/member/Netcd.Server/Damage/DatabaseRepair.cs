@@ -5,17 +5,18 @@ using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
 using Netcd.Server.Shared;
-using Netcd.Server.Snapshots;
+using Netcd.Server.Upkeep;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Damage;
 
 /// <summary>
-/// For a member in quarantine: fetches a peer's database, has a second peer confirm its hash, and asks for the member
-/// to be opened again, which installs it (<see cref="RepairFiles"/>). One look runs at a time.
+/// For a member in quarantine: fetches a peer's database, has its hash confirmed, and asks for the member to be opened
+/// again, which installs it (<see cref="RepairFiles"/>). If that is not possible, it takes a <see cref="SecondLook"/>
+/// at its own. One look runs at a time.
 /// </summary>
 internal sealed class DatabaseRepair(
-    MemberCore core, RequestIntake intake, PeerPrograms programs, SnapshotKeeper snapshots)
+    MemberCore core, RequestIntake intake, PeerPrograms programs, Housekeeper housekeeper)
 {
     private const int OpinionAttemptsMax = 10;
 
@@ -26,7 +27,8 @@ internal sealed class DatabaseRepair(
     private readonly IWorkLane _disk = core.Options.Runtime.NewLane("repair", 1, WorkLanes.BoundedByCallers);
     private (int Count, long At) _transfers;
     private bool _isDone;
-    private RepairObstacle _logged;
+    private SecondLook? _secondLook;
+    private (RepairObstacle Obstacle, string Advice) _logged;
 
     // A disk that damages a second database so soon needs an operator.
     private static TimeSpan QuietTime => TimeSpan.FromDays(1);
@@ -46,51 +48,73 @@ internal sealed class DatabaseRepair(
 
     internal async Task LookAsync()
     {
-        if (_isDone || IsResting)
+        _secondLook ??= new SecondLook(core, housekeeper.Log, _disk);
+        if (_isDone)
         {
             return;
         }
 
-        var (obstacle, detail) = Ban == RepairObstacle.None ? await TryAsync() : (Ban, "");
-        if (obstacle == RepairObstacle.None)
+        if (IsResting ? await IsSoundAgainAsync(_secondLook) : await TryAsync() || await IsSoundAgainAsync(_secondLook))
         {
-            (_isDone, core.Damage.Obstacle) = (true, obstacle);
+            (_isDone, core.Damage.Obstacle) = (true, RepairObstacle.None);
             await new QuarantineHandOver(core, programs).RunAsync();
             core.Options.OnReopen?.Invoke();
         }
-        else if (obstacle != _logged && !core.State.IsStopping)
+    }
+
+    // A snapshot would take the log away that follows the database.
+    private async Task<bool> IsSoundAgainAsync(SecondLook look)
+    {
+        housekeeper.Snapshots.IsHeld = true;
+        return housekeeper.Snapshots.IsHeld = await look.TryAsync();
+    }
+
+    private async Task<bool> TryAsync()
+    {
+        var hasLog = await intake.ReadIndexAsync() == Refusal.None;
+        var peers = await programs.SoundPeersAsync(core.Status.Leader);
+        var (obstacle, detail) = Ban != RepairObstacle.None ? (Ban, "")
+            : hasLog ? await FetchAsync(peers)
+            : (RepairObstacle.Log, "");
+        if (obstacle == RepairObstacle.None)
         {
-            core.Damage.Obstacle = _logged = obstacle;
+            return true;
+        }
+
+        var hasSoundVoter = peers.Exists(one => core.Cluster.Configuration.Voters.Contains(one.Member.Id));
+        var advice = RepairText.Advice(obstacle, core.Options, hasSoundVoter, hasLeader: hasLog);
+        if ((obstacle, advice) != _logged && !core.State.IsStopping)
+        {
+            (core.Damage.Obstacle, _logged) = (obstacle, (obstacle, advice));
             core.Log(
                 RaftLogLevel.Error,
                 "this member stays in quarantine",
                 ("reason", RepairText.Reason(obstacle) + (detail.Length > 0 ? $": {detail}" : "")),
-                ("advice", RepairText.Advice(obstacle, core.Options.Name)));
+                ("advice", advice));
         }
+
+        return false;
     }
 
-    private async Task<(RepairObstacle Obstacle, string Detail)> TryAsync()
+    private async Task<(RepairObstacle Obstacle, string Detail)> FetchAsync(
+        List<(ClusterMember Member, bool IsConfirmed)> peers)
     {
-        if (await intake.ReadIndexAsync() != Refusal.None)
-        {
-            return (RepairObstacle.Log, "");
-        }
-
-        // Another source after each failure.
-        var peers = (await programs.SoundPeersAsync(core.Status.Leader)).ConvertAll(static one => one.Member);
+        // A source without a witness must have confirmed data.
+        var sources = peers is [{ IsConfirmed: false }] ? [] : peers.ConvertAll(static one => one.Member);
         var result = (Obstacle: RepairObstacle.Peers, Detail: "");
-        snapshots.IsHeld = true;
+        housekeeper.Snapshots.IsHeld = true;
         try
         {
-            for (var i = 0; i < peers.Count && peers.Count >= 2 && result.Obstacle == RepairObstacle.Peers; i++)
+            // Another source after each failure.
+            for (var i = 0; i < sources.Count && result.Obstacle == RepairObstacle.Peers; i++)
             {
-                var source = peers[(i + _transfers.Count) % peers.Count];
-                result = await FetchAsync(source, [.. peers.Where(one => one != source)]) ?? result;
+                var source = sources[(i + _transfers.Count) % sources.Count];
+                result = await FetchAsync(source, [.. sources.Where(one => one != source)]) ?? result;
             }
         }
         finally
         {
-            snapshots.IsHeld = result.Obstacle == RepairObstacle.None;
+            housekeeper.Snapshots.IsHeld = result.Obstacle == RepairObstacle.None;
         }
 
         if (result.Detail.Length > 0)
@@ -145,7 +169,9 @@ internal sealed class DatabaseRepair(
 
             // At once, because a compaction during the transfer would end the chance to compare.
             var like = new KeyValueHash(0, offer.CompactRevision, offer.Revision);
-            var opinions = Task.WhenAll(others.Select(peer => OpinionAsync(peer, like)));
+            var opinions = others.Count > 0
+                ? Task.WhenAll(others.Select(peer => OpinionAsync(peer, like)))
+                : Task.WhenAll(OwnOpinionAsync(source, like));
             fetch = (offer, new FetchedDatabase(options.Disk, core.Layout, offer), opinions);
             core.Log(
                 RaftLogLevel.Information, "fetching a database", ("from", source.Id), ("bytes", offer.Bytes));
@@ -188,6 +214,12 @@ internal sealed class DatabaseRepair(
 
         return answer.Hash;
     }
+
+    // Its hash shows that the file has arrived unchanged. A snapshot may have replaced its confirmed data meanwhile.
+    private async Task<uint?> OwnOpinionAsync(ClusterMember source, KeyValueHash like) =>
+        await OpinionAsync(source, like) is { } hash && await programs.StandingAsync(source) is { IsConfirmed: true }
+            ? hash
+            : null;
 
     private static bool Run(Action work)
     {

@@ -11,7 +11,7 @@ namespace Netcd.Server.Damage;
 /// </summary>
 internal sealed class RepairFiles(MemberOptions options, DataLayout layout, DamageKeeper damage)
 {
-    /// <summary>A database that two peers have agreed on. It is durable before it gets this name.</summary>
+    /// <summary>A peer's database whose hash is confirmed. It is durable before it gets this name.</summary>
     internal static string FetchedIn(DataLayout layout) => layout.Snapshots + "/db.fetched";
 
     /// <summary>The database that the last repair has replaced.</summary>

@@ -14,7 +14,7 @@ public enum RepairObstacle
     /// <summary>The log does not keep up with a leader: there is none, or the log has lost entries.</summary>
     Log,
 
-    /// <summary>No two peers agree on a database, or none of them can send one.</summary>
+    /// <summary>No peer can send a database that is confirmed, or that another agrees with.</summary>
     Peers,
 
     /// <summary>The disk has no room for another database, or fails.</summary>

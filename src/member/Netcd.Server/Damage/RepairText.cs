@@ -11,7 +11,7 @@ public static class RepairText
         RepairObstacle.Off => "--auto-repair is off",
         RepairObstacle.Returned => "the damage has returned within a day after a repair",
         RepairObstacle.Log => "its log does not keep up with a leader",
-        RepairObstacle.Peers => "it needs a database from a netcd member that a second member confirms",
+        RepairObstacle.Peers => "it needs a netcd member whose data is confirmed, or agrees with a second's",
         _ => "its disk cannot take another database",
     };
 
@@ -31,13 +31,24 @@ public static class RepairText
         + (string.IsNullOrEmpty(walDirectory) ? "" : $"--wal-dir={ShellText.Quote(walDirectory)} ")
         + "--out=salvaged.db";
 
-    internal static string Advice(RepairObstacle obstacle, string name) => obstacle switch
+    /// <summary>A replacement needs a leader, and a member that serves.</summary>
+    internal static string Advice(RepairObstacle obstacle, MemberOptions options, bool hasSoundVoter, bool hasLeader)
     {
-        RepairObstacle.Off => "start it with --auto-repair, or run: ",
-        RepairObstacle.Returned => "give it a sound disk, and run: ",
-        RepairObstacle.Disk => "make room, and it tries again. If the disk fails, give it another, and run: ",
-        _ => "start the members that are down, and it tries again. If that does not help, run: ",
-    } + ReplaceCommand(name);
+        const string StartOthers = "start the members that are down, and it tries again";
+        if (!hasSoundVoter)
+        {
+            return $"{StartOthers}. It also serves again if its database turns out to be sound. Otherwise stop it. "
+                + SalvageAdvice(options.DataDirectory, options.WalDirectory);
+        }
+
+        return !hasLeader ? StartOthers : obstacle switch
+        {
+            RepairObstacle.Off => "start it with --auto-repair, or run: ",
+            RepairObstacle.Returned => "give it a sound disk, and run: ",
+            RepairObstacle.Disk => "make room, and it tries again. If the disk fails, give it another, and run: ",
+            _ => $"{StartOthers}. If that does not help, run: ",
+        } + ReplaceCommand(options.Name);
+    }
 
     internal static string ReplaceCommand(string name) => $"etcdctl member replace {ShellText.Quote(name)}";
 }

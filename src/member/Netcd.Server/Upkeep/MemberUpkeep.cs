@@ -111,7 +111,7 @@ internal sealed class MemberUpkeep : IDisposable
         });
         if (_core.State.LacksDatabase)
         {
-            var repair = new DatabaseRepair(_core, _intake, _programs, _housekeeper.Snapshots);
+            var repair = new DatabaseRepair(_core, _intake, _programs, _housekeeper);
             repair.ShowBan();
             Repeat(options.ElectionTimeout / 2, repair.LookAsync);
             Repeat(options.ElectionTimeout / 2, HandOver.RunAsync);

@@ -7,6 +7,9 @@ namespace Netcd.Store.Checkpoints;
 /// <summary>Settings for the checkpoints of a member's index. See docs/adr/0020-a-checkpoint-of-the-index.md.</summary>
 public sealed record CheckpointOptions
 {
+    /// <summary>How a finding begins if the file is sound, but the index from a checkpoint was not.</summary>
+    public const string DifferenceText = "differs from the checkpoint";
+
     public required IDisk Disk { get; init; }
 
     /// <summary>The existing folder for the files.</summary>

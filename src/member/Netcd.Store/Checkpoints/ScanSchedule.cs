@@ -83,7 +83,7 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
 
         if (scan.Difference is { } difference)
         {
-            throw new CorruptionException("bucket key", $"differs from the checkpoint: {difference}");
+            throw new CorruptionException("bucket key", $"{CheckpointOptions.DifferenceText}: {difference}");
         }
 
         state.IsUnchecked &= !scan.ComparesKeys && ++_finishedScans < ScansMax;

@@ -78,7 +78,7 @@ internal static class DamageRules
             "off" => "--auto-repair is off.",
             "returned" => "the damage has returned within a day after a repair.",
             "log" => "its log does not keep up with a leader.",
-            "peers" => "needs a database from a netcd member that a second member confirms.",
+            "peers" => "needs a netcd member whose data is confirmed, or agrees with a second's.",
             "disk" => "its disk cannot take another database.",
             _ => "is not being repaired.",
         },
@@ -112,7 +112,7 @@ internal static class DamageRules
             [
                 new("Replace no member: too few others are sound and have all data. Copy every data directory."),
                 .. voters.Select(one => DataRules.Save(cluster, one)),
-                new("Start the members that are down. A repair needs two sound ones."),
+                new("Start the members that are down. A repair needs a quorum, and a member with confirmed data."),
                 new("If that does not help, restore the cluster from a sound member that has all data, or a backup."),
             ];
         }

@@ -44,7 +44,7 @@ internal sealed class LeaseCheck(World world, EtcdModel model, AnswerJudge judge
     public void OnExpired(ModelLease lease)
     {
         world.Tally.Add("leases expired");
-        _expiries[lease] = world.Now;
+        _expiries[lease] = world.Now + world.Skipped;
         CheckEnd(lease);
     }
 

@@ -88,7 +88,7 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
         }
 
         // A hash is of the bytes that the member has. That is how operators find damage.
-        if (side.World.DatabaseDamages.WasDamaged(call.Link.Run.Machine) && call.Link.Run.Member.Damage.Mark.RepairedAt is null)
+        if (side.World.DatabaseDamages.MayHashDamage(call.Link.Run.Machine) || call.Link.Run.HasHadDamage)
         {
             return;
         }

@@ -1,0 +1,48 @@
+using Netcd.Base;
+using Netcd.Scheduling;
+using Netcd.Server.Shared;
+using Netcd.Store.Checksums;
+using Netcd.Wal;
+
+namespace Netcd.Server.Damage;
+
+/// <summary>
+/// For a member in quarantine that cannot fetch a database: ends the quarantine if its own is sound again. A fault of
+/// the storage can pass, and it may have hit all members. One look runs at a time.
+/// </summary>
+internal sealed class SecondLook(MemberCore core, WriteAheadLog log, IWorkLane disk)
+{
+    // Each look reads the whole database, so the pause before it doubles, from two election timeouts to about 500.
+    private const int DoublingsMax = 8;
+
+    private (int Count, long At) _looks = (0, core.Options.Time.GetTimestamp());
+
+    /// <summary>Returns whether the quarantine has ended, so that the member must be opened again.</summary>
+    internal async Task<bool> TryAsync()
+    {
+        var time = core.Options.Time;
+        var pause = core.Options.ElectionTimeout * (2 << Math.Min(_looks.Count, DoublingsMax));
+        if (!core.Damage.Mark.ShowsInChecksums || time.GetElapsedTime(_looks.At) < pause)
+        {
+            return false;
+        }
+
+        var isLifted = await disk.RunAsync(() => IsSound() && core.Damage.LiftQuarantine());
+        _looks = (_looks.Count + 1, time.GetTimestamp());
+        return isLifted;
+    }
+
+    private bool IsSound()
+    {
+        try
+        {
+            // After a later snapshot, the log lacks the entries that follow the database.
+            return SealedFile.Check(core.Options.Disk, core.Layout.Database, () => core.State.IsStopping)
+                >= log.LastSnapshot;
+        }
+        catch (Exception problem) when (problem is CorruptionException or IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}
