@@ -249,6 +249,7 @@ public sealed partial class QuarantineTests
         await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1) with { Flags = ["--index-checkpoint-threshold-megabytes=0"] });
         var member = cluster.Members[0];
         await member.Client.PutAsync("freed", new string('v', 1_400_000));
+        await member.Client.DefragmentAsync();
         await member.Client.CompactAsync((await member.Client.PutAsync("freed", "")).Header.Revision, physical: true);
         await member.StopAsync();
         await new DamagedFile(member.DataDirectory).ReplaceAsync(Right, Wrong);
