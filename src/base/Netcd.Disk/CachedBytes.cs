@@ -50,7 +50,7 @@ public static class CachedBytes
         {
             var unit = position / UnitBytesMax * UnitBytesMax;
             var next = Math.Min(end, unit + UnitBytesMax);
-            var read = file.Read(position, buffer.AsSpan(0, (int)(next - position)));
+            var read = BadSector.Read(file, position, buffer.AsSpan(0, (int)(next - position)));
 
             // The file system may also be wrong about the blocks behind those pages, until it looks them up again.
             file.DropCache(unit, UnitBytesMax);

@@ -42,7 +42,8 @@ internal sealed class OverlayImage : IFileImage
         }
 
         _guard = new MapGuard( // It only loads bytes of a file below.
-            (offset, count) => _range.TryLoad(offset, count) ?? MapGuard.TryRead(below!.Read, offset, count));
+            (offset, count) => _range.TryLoad(offset, count) ?? MapGuard.TryRead(below!.Read, offset, count),
+            _range.IsCached);
         _lengthBytes = _belowBytes = length;
         _mappedBytes = WholePages(length);
     }

@@ -27,7 +27,8 @@ internal sealed class RealMappedFile : IMappedFile
         ReservedBytes = reserveBytes;
         _range = new AddressRange(reserveBytes);
         _guard = new MapGuard(
-            (offset, length) => _range.TryLoad(offset, length) ?? MapGuard.TryRead(file.Read, offset, length));
+            (offset, length) => _range.TryLoad(offset, length) ?? MapGuard.TryRead(file.Read, offset, length),
+            _range.IsCached);
         try
         {
             Grow(file.Length);

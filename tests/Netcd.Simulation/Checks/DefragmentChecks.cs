@@ -54,8 +54,8 @@ internal sealed class DefragmentChecks(World world, Prng prng)
         var isDue = _rule is { } rule && run.IsServing && !run.Member.State.IsQuarantined && !seen.IsRunning && WhyNot(run, rule) is null && !seen.IsShortOfRoom;
         seen.DueSince = isDue ? seen.DueSince ?? world.Now : null;
 
-        // A member that has found its disk full lets the leader go first, until it looks again.
-        seen.WaitsSince = isDue && run.Member.Defragmenter.Obstacle != DefragmentObstacle.Disk ? seen.WaitsSince ?? world.Now : null;
+        // A member that has found its disk full, or an alarm, lets the leader go first until it looks again.
+        seen.WaitsSince = isDue && run.Member.Defragmenter.Obstacle is not (DefragmentObstacle.Disk or DefragmentObstacle.Corrupt) ? seen.WaitsSince ?? world.Now : null;
         seen.LeadsSince = run.Member.Leader == run.Member.Id ? seen.LeadsSince ?? world.Now : null;
         seen.BusySince = run.Member.Defragmenter.State == DefragmentState.Busy ? seen.BusySince ?? world.Now : null;
 

@@ -188,6 +188,12 @@ internal sealed class MemberRun : IAccessLogOutput
                 {
                     _world.Fail("space", $"{Machine.Name} has stopped, but holds a deleted segment");
                 }
+
+                // A real member begins and ends a quarantine within one process.
+                if (IsUp && Disk.HasLocks())
+                {
+                    _world.Fail("reopening", $"{Machine.Name} has closed its files, but keeps a lock");
+                }
             }
 
             await Transport.DisposeAsync();

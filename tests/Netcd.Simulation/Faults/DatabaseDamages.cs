@@ -126,6 +126,13 @@ internal sealed class DatabaseDamages(World world, Prng prng)
     {
         var members = world.Cluster.Running.Where(static run => !run.Machine.IsRemoved).ToList();
         var (sick, serving) = (members.FindAll(static run => run.Member.State.LacksDatabase), members.FindAll(static run => run.IsServing));
+
+        // A leader in quarantine can send no snapshot.
+        if (sick.Find(static run => run.Member.Leader == run.Member.Id) is { } leader)
+        {
+            serving.RemoveAll(run => run.Member.RaftLog.LastIndex.Next < leader.Member.RaftLog.FirstIndex);
+        }
+
         var hasSource = serving.Count >= 2 || serving.Exists(static run => run.Member.Store.Backend.IsConfirmed);
         return sick.Count > 0 && sick.TrueForAll(run => !IsSoundAgain(run)
             && (!hasSource || (run.Member.Damage.Obstacle == RepairObstacle.Returned && _strikes[run.Machine] > 1)));

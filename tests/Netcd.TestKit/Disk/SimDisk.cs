@@ -177,6 +177,15 @@ public sealed class SimDisk : IDisk
         }
     }
 
+    /// <summary>Whether any file that has a name is locked. It is not counted.</summary>
+    public bool HasLocks()
+    {
+        lock (Gate)
+        {
+            return Files(_root).Any(static file => file.IsLocked);
+        }
+    }
+
     /// <summary>Makes all blocks of a file readable again.</summary>
     public void MendBlocks(string path)
     {

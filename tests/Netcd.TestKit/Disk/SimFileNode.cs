@@ -151,6 +151,8 @@ internal sealed class SimFileNode : SimNode
     internal bool CanRead(long offset, long length, bool usesCache = true) => _unreadable.Count == 0
         || (Among(_unreadable, offset, length) is var bad && (usesCache ? _stale.IsSupersetOf(bad) : bad.Count == 0));
 
+    internal bool IsLocked => _locks.Count + _sharers.Count > 0;
+
     internal bool TryLock(DiskLock kind, SimDiskFile holder)
     {
         if (kind == DiskLock.SharedFlock)

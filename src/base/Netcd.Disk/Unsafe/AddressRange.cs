@@ -105,6 +105,17 @@ internal sealed class AddressRange : SafeHandle
             : Marshal.GetLastPInvokeError() == WouldFault ? false : null;
     }
 
+    /// <summary>
+    /// Whether the page cache has an aligned range of at most 64 KiB. Only a hint: Linux says so of all pages unless
+    /// the caller may write the file.
+    /// </summary>
+    internal bool IsCached(long offset, int length)
+    {
+        Span<byte> pages = stackalloc byte[((length - 1) / Environment.SystemPageSize) + 1];
+        return NativeMethods.FindCached(handle + (nint)offset, (nuint)length, ref pages[0]) != 0
+            || !pages.Contains((byte)0);
+    }
+
     /// <summary>Starts to read mapped pages from the disk.</summary>
     internal void ReadAhead(long offset, long length) =>
         _ = NativeMethods.Advise(handle + (nint)offset, (nuint)length, NativeMethods.WillNeed);

@@ -20,16 +20,19 @@ internal sealed class MapGuard : IDisposable
     private const int BlockBytes = 1 << BlockShift;
 
     private readonly Func<long, int, bool> _tryLoad;
+    private readonly Func<long, int, bool>? _isCached;
     private readonly Timer _timer;
 
     // A bit for each loaded page of a block. A race can only lose bits, which costs another load.
     private ushort[] _loaded = [];
 
     /// <param name="tryLoad">Brings a range of at most 64 KiB into the page cache; false if it cannot be read.</param>
+    /// <param name="isCached">Whether loading a range needs no disk; null if that is unknown.</param>
     /// <param name="memory">How long a page counts as loaded; null for a minute.</param>
-    internal MapGuard(Func<long, int, bool> tryLoad, TimeSpan? memory = null)
+    internal MapGuard(
+        Func<long, int, bool> tryLoad, Func<long, int, bool>? isCached = null, TimeSpan? memory = null)
     {
-        _tryLoad = tryLoad;
+        (_tryLoad, _isCached) = (tryLoad, isCached);
         var period = memory ?? TimeSpan.FromMinutes(1);
         using (ExecutionContext.SuppressFlow())
         {
@@ -91,7 +94,10 @@ internal sealed class MapGuard : IDisposable
         for (var block = offset >> BlockShift; offset < end; offset = ++block << BlockShift)
         {
             var (start, stop) = (block << BlockShift, Math.Min((block + 1) << BlockShift, limit));
-            if (loaded[block] == 0 && _tryLoad(start, (int)(stop - start)))
+
+            // Neighbours that are not cached would cost reads of the disk, which the caller has taken care to avoid.
+            if (loaded[block] == 0 && _isCached?.Invoke(start, (int)(stop - start)) != false
+                && _tryLoad(start, (int)(stop - start)))
             {
                 loaded[block] = Pages(start, stop);
             }

@@ -166,6 +166,9 @@ internal static partial class NativeMethods
     [LibraryImport("libc", EntryPoint = "mlock", SetLastError = true)]
     internal static partial int LockMemory(nint address, nuint length);
 
+    [LibraryImport("libc", EntryPoint = "mincore")]
+    internal static partial int FindCached(nint address, nuint length, ref byte pages);
+
     [LibraryImport("libc", EntryPoint = "madvise", SetLastError = true)]
     internal static partial int Advise(nint address, nuint length, int advice);
 

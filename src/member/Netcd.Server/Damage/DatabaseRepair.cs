@@ -25,6 +25,9 @@ internal sealed class DatabaseRepair(
 
     private readonly PeerHashes _hashes = new(core);
     private readonly IWorkLane _disk = core.Options.Runtime.NewLane("repair", 1, WorkLanes.BoundedByCallers);
+
+    // The peers whose last offer lacked entries that this member had.
+    private readonly HashSet<MemberId> _behind = [];
     private (int Count, long At) _transfers;
     private bool _isDone;
     private SecondLook? _secondLook;
@@ -81,7 +84,9 @@ internal sealed class DatabaseRepair(
             return true;
         }
 
-        var hasSoundVoter = peers.Exists(one => core.Cluster.Configuration.Voters.Contains(one.Member.Id));
+        // A leader in quarantine can send no snapshot, so a voter may stay behind for good, without the newest data.
+        var hasSoundVoter = peers.Exists(one =>
+            core.Cluster.Configuration.Voters.Contains(one.Member.Id) && !_behind.Contains(one.Member.Id));
         var advice = RepairText.Advice(obstacle, core.Options, hasSoundVoter, hasLeader: hasLog);
         if ((obstacle, advice) != _logged && !core.State.IsStopping)
         {
@@ -155,6 +160,8 @@ internal sealed class DatabaseRepair(
 
         IncomingSnapshot? Accept(DatabaseOffer offer, (long Database, long Log) free)
         {
+            _ = offer.Index < applied ? _behind.Add(source.Id) : _behind.Remove(source.Id);
+
             // The log may have a disk of its own.
             var needed = DefragmentRule.RoomBytes(offer.Bytes, options.Wal.SegmentSizeBytes);
             needed = free.Log >= needed ? DefragmentRule.RoomBytes(offer.Bytes, segmentBytes: 0) : needed;

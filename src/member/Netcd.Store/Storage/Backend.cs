@@ -63,11 +63,20 @@ public sealed partial class Backend : IDisposable
 
         _database = OpenDatabase(path, defersWalk);
         _active = new WriteBuffer(_pool);
-        var pages = new BackendPages(_database, seal: null);
-        _view = new BackendView(pages, frozen: null, _active, sequence: 0);
-        _consistentIndex = MetaBucket.ReadConsistentIndex(pages).Value;
-        _term = MetaBucket.ReadTerm(pages).Value;
-        pages.ReleaseReference();
+        try
+        {
+            var pages = new BackendPages(_database, seal: null);
+            _view = new BackendView(pages, frozen: null, _active, sequence: 0);
+            _consistentIndex = MetaBucket.ReadConsistentIndex(pages).Value;
+            _term = MetaBucket.ReadTerm(pages).Value;
+            pages.ReleaseReference();
+        }
+        catch
+        {
+            // The start goes on in quarantine, and needs the lock.
+            _database.Dispose();
+            throw;
+        }
     }
 
     /// <summary>

@@ -35,10 +35,27 @@ public sealed class MapGuardTests
     }
 
     [Fact]
+    public void It_loads_no_neighbour_that_the_cache_lacks()
+    {
+        var loads = new List<(long, int)>();
+        using var guard = new MapGuard(
+            (offset, length) =>
+            {
+                loads.Add((offset, length));
+                return true;
+            },
+            isCached: static (offset, _) => offset == 0);
+
+        Assert.Equal((-1, -1), (guard.FindBad(Page, 1, 1 << 20), guard.FindBad(17 * Page, 1, 1 << 20)));
+
+        Assert.Equal([(0, 16 * Page), (17 * Page, Page)], loads);
+    }
+
+    [Fact]
     public async Task A_page_that_goes_bad_later_is_found_after_a_while()
     {
         var isBad = false;
-        using var guard = new MapGuard((_, _) => !isBad, TimeSpan.FromMilliseconds(1));
+        using var guard = new MapGuard((_, _) => !isBad, memory: TimeSpan.FromMilliseconds(1));
         Assert.Equal(-1, guard.FindBad(0, 1, 1 << 20));
 
         isBad = true;

@@ -124,6 +124,34 @@ public sealed class BackendTests
     }
 
     [Fact]
+    public void An_opening_that_finds_damage_releases_the_file()
+    {
+        var sound = new SimDisk();
+        using (var opened = TestStore.Open(sound))
+        {
+            opened.Put("a", "1");
+            opened.Backend.Commit();
+        }
+
+        using var file = sound.Open(TestStore.FilePath, DiskOpenMode.Read);
+        var (bytes, refusals) = (new byte[64 << 10], 0);
+        file.Read(0, bytes);
+        foreach (var at in Enumerable.Range(0, bytes.Length).Where(at => bytes[at] != 0))
+        {
+            var disk = sound.Kill();
+            disk.Damage(TestStore.FilePath, at, [(byte)~bytes[at]]);
+
+            var failure = Record.Exception(() => Backend.OpenAsFound(disk, TestStore.FilePath, new BackendOptions(), static _ => { }).Dispose());
+
+            using var next = disk.Open(TestStore.FilePath, DiskOpenMode.Read);
+            Assert.True(next.TryLock(DiskLock.Flock), $"byte {at}: {failure}");
+            refusals += failure is CorruptionException ? 1 : 0;
+        }
+
+        Assert.True(refusals > 0);
+    }
+
+    [Fact]
     public void A_failed_sync_stops_the_member_and_every_later_write()
     {
         var disk = new SimDisk();
