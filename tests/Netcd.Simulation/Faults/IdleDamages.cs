@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Server;
+using Netcd.Server.Defragmenting;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
@@ -35,8 +36,7 @@ internal sealed class IdleDamages(World world, Prng prng)
             world.PassTime(Day * prng.Wild(1, 400));
             world.Tally.Add(RareStates.LongLife);
             await world.DelayAsync(prng.WildTime(600, 3000));
-            await QuietAsync();
-            if (Damages.IsOn && !Damages.HasSuspect && prng.Pick(Members) is var machine && LiveValue(machine, prng) is var (_, key) && Members.TrueForAll(IsSealed))
+            if (await QuietAsync() && Damages.IsOn && !Damages.HasSuspect && prng.Pick(Members) is var machine && LiveValue(machine, prng) is var (_, key) && Members.TrueForAll(IsSealed))
             {
                 await (Voters.Count == 1 ? DamageOnlyVoterAsync(key)
                     : prng.Next(5) switch
@@ -68,11 +68,15 @@ internal sealed class IdleDamages(World world, Prng prng)
         }
     }
 
-    private Task QuietAsync()
+    // With automatic compactions or checkpoints of leases, some member may always have work.
+    private async Task<bool> QuietAsync()
     {
-        var convergence = new Convergence(world);
-        return UntilAsync("quiet", () => convergence.IsReached()
-            && world.Cluster.Running.All(static run => run.Member.Store is { IsCompacting: false, Backend.DirtyBytes: 0 }));
+        var (convergence, limit) = (new Convergence(world), world.Now + TimeSpan.FromSeconds(10));
+        await UntilAsync("quiet", () => convergence.IsReached() && (IsQuiet() || world.Now > limit));
+        return IsQuiet();
+
+        bool IsQuiet() => world.Cluster.Running.All(static run =>
+            run.Member is { Store: { IsCompacting: false, Backend.DirtyBytes: 0 }, Defragmenter.State: not DefragmentState.Busy });
     }
 
     // The others repair themselves, even if only one is sound.

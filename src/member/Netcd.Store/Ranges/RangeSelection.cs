@@ -84,6 +84,12 @@ public sealed partial class RangeSelection
         {
             var written = _view is { } view ? Fill(view, ref _next, destination) : ReadCopy(destination);
             RemainingBytes -= written;
+            if (RemainingBytes <= 0 && _view is not null && _next.Record < _count)
+            {
+                // Damage has made a record without its value longer, so the answer ends before its check.
+                _view.ReadChecked(_records[_next.Record]);
+            }
+
             return written;
         }
     }
@@ -281,8 +287,7 @@ public sealed partial class RangeSelection
     {
         FetchAhead(view, next.Record);
         var location = _records[next.Record];
-        var stored = view.Read(location);
-        var record = EncodedRecord.Of(_field, stored, KeysOnly);
+        var record = Encode(view, location, next.Offset);
         var length = next.Offset == 0 && destination.Length >= record.Length
             ? record.Write(destination)
             : record.WritePart(destination, next.Offset);
@@ -295,6 +300,21 @@ public sealed partial class RangeSelection
         }
 
         return length;
+    }
+
+    // Damage since the selection can make a record malformed, or shorter than what was sent of it.
+    private EncodedRecord Encode(BackendView view, RecordLocation location, int sentBytes)
+    {
+        try
+        {
+            var record = EncodedRecord.Of(_field, view.Read(location), KeysOnly);
+            return sentBytes < record.Length ? record : EncodedRecord.Of(_field, view.ReadChecked(location), KeysOnly);
+        }
+        catch (ProtoException)
+        {
+            view.ReadChecked(location);
+            throw;
+        }
     }
 
     private void ReleaseState()

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Store.Checksums;
+using Netcd.Store.Ranges;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;
 
@@ -56,6 +57,31 @@ public sealed class SealTests
             "image" => () => CheckImage(store),
             _ => (Action)(() => store.Backend.Defragment()),
         });
+    }
+
+    [Fact]
+    public void Any_change_to_a_record_during_a_list_of_keys_is_reported_as_damage()
+    {
+        using var store = Filled();
+        var (disk, bytes) = ((SimDisk)store.Disk, Content(store));
+        for (var change = 0; ; change++)
+        {
+            store.Store.Range(new RangeQuery { Key = [0], RangeEnd = [0], KeysOnly = true, Limit = 1 }, out var keys);
+            var (record, piece) = (keys!.Records[0], new byte[1]);
+            var at = (int)record.Position + (change / 256);
+            if (change == record.Length * 256)
+            {
+                keys.Release();
+                return;
+            }
+
+            keys.Fill(new byte[8]);
+            disk.Damage(TestStore.FilePath, at, [(byte)change]);
+            var failure = Record.Exception(() => Enumerable.Range(0, (int)keys.RemainingBytes).Sum(_ => keys.Fill(piece)));
+            Assert.True(bytes[at] == (byte)change ? failure is null : failure is CorruptionException, $"{change}: {failure}");
+            keys.Release();
+            disk.Damage(TestStore.FilePath, at, [bytes[at]]);
+        }
     }
 
     [Theory]
