@@ -182,6 +182,13 @@ class Member:
                 raise OSError(f"{route}: {answer.read().decode()}")
             return json.load(answer)
 
+    def metric(self, name: str) -> float:
+        """Returns 0 if the member has no such metric."""
+        with self.connect() as connection:
+            connection.request("GET", "/metrics")
+            lines = connection.getresponse().read().decode().splitlines()
+        return next((float(line.split()[1]) for line in lines if line.startswith(f"{name} ")), 0)
+
     def put_all(self, pairs: Iterable[tuple[str, bytes]]) -> int:
         """Writes keys in one transaction, and returns its revision."""
         puts = [{"requestPut": {"key": encode(key), "value": encode(value)}} for key, value in pairs]

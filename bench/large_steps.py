@@ -46,13 +46,17 @@ def own_memory(member: Member) -> Figures:
     return {"memory, MB": kibibytes(member.pid, "RssAnon") / 1000}
 
 
+def major_faults(pid: int) -> int:
+    return int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[9])
+
+
 class Steps:
     def __init__(self, member: Member, keys: int, server: Path, memory: float | None, limited: list[str]) -> None:
         self.member, self.keys, self.server, self.memory, self.limited = member, keys, server, memory, limited
         self.work = member.folder.parent
 
-    def start(self) -> None:
-        self.member.launch(*self.limited, self.server)
+    def start(self, *flags: str) -> None:
+        self.member.launch(*self.limited, self.server, *flags)
         self.member.wait_until(lambda: check_value(self.member.ask("kv/range", key=encode(key(0)))))
 
     def forget_own_reads(self) -> None:
@@ -95,11 +99,14 @@ class Steps:
         self.forget_own_reads()
         return figures
 
-    def restart(self, how: signal.Signals = signal.SIGTERM, scans: bool = False) -> Figures:
+    def restart(self, how: signal.Signals = signal.SIGTERM, scans: bool = False, is_cached: bool = False) -> Figures:
         self.member.stop(how)
         for checkpoint in self.member.folder.glob("member/*.checkpoint") if scans else []:
             checkpoint.unlink()
-        uncache(self.member.folder)
+        if not is_cached:
+            uncache(self.member.folder)
+        elif not self.memory:
+            read_whole(self.member.database)
         self.settle()
         return {"s": timed(self.start), **own_memory(self.member)}
 
@@ -116,6 +123,41 @@ class Steps:
 
             times = [timed(read_one) * 1000 for _ in range(2000)]
         return {"median, ms": statistics.median(times), "longest, ms": max(times)}
+
+    def scrub(self) -> Figures:
+        """A client reads 10,000 keys in turn during one scrub, and rests during the next. A page that the scrub has
+        evicted costs a major fault, which also reads its neighbours."""
+        def last_scrub() -> float:
+            return self.member.metric("netcd_last_scrub_timestamp_seconds")
+
+        def until_next_scrub(work: Callable[[], object]) -> None:
+            last, limit = last_scrub(), time.monotonic() + 1200
+            while last_scrub() == last:
+                if time.monotonic() > limit:
+                    sys.exit("bench/run large: no scrub has ended")
+                work()
+
+        def read_hot_keys() -> None:
+            with self.member.connect() as connection:
+                for number in range(min(self.keys, 10_000)):
+                    check_value(self.member.ask("kv/range", connection, key=encode(key(number))))
+
+        def faults_in(work: Callable[[], object]) -> int:
+            before = major_faults(self.member.pid)
+            work()
+            return major_faults(self.member.pid) - before
+
+        self.member.stop()
+        uncache(self.member.folder)
+        self.start("--scrub-interval=15s")
+        until_next_scrub(lambda: time.sleep(0.2))
+        read_hot_keys()
+        busy = faults_in(lambda: until_next_scrub(read_hot_keys))
+        alone = faults_in(lambda: until_next_scrub(lambda: time.sleep(0.2)))
+        rested = faults_in(read_hot_keys)
+        self.member.stop()
+        self.start()
+        return {"with the client": busy, "without it": alone, "in its next 10,000 reads": rested}
 
     def join(self) -> Figures:
         with (memory_limit(self.memory) as limited,
@@ -173,8 +215,10 @@ STEPS: dict[str, tuple[str, Callable[[Steps], Figures]]] = {
     "restore": ("snapshot restore", Steps.restore),
     "defragment": ("defragmentation", Steps.defragment),
     "compact": ("compaction", Steps.compact),
+    "scrub": ("major faults in a scrub", Steps.scrub),
+    "cached": ("restart from the cache", lambda steps: steps.restart(is_cached=True)),
     "restart": ("cold restart", Steps.restart),
     "kill": ("cold restart after kill -9", Steps.kill),
     "read": ("2,000 reads after that", Steps.read),
 }
-ONLY_WITH_NETCD = ("plain-read", "scan", "copy")
+ONLY_WITH_NETCD = ("plain-read", "scan", "copy", "scrub")

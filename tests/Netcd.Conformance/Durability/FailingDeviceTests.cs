@@ -100,6 +100,25 @@ public sealed class FailingDeviceTests
         Assert.Equal($"alice\n{Value}\n", await cluster.Ctl().OkAsync("get", "alice"));
     }
 
+    [Fact]
+    public async Task A_defragmentation_saves_what_only_the_cache_of_a_lone_member_has()
+    {
+        await using var disk = await FailingDisk.CreateAsync();
+        await using var cluster = await StartAsync(disk, members: 1, "--scrub-interval=1s");
+        var member = cluster.Members[0];
+        await disk.FlipAsync(Database, await FindAsync(disk, Database));
+        await member.Server.WaitForLogAsync("the disk has other bytes", Limit);
+
+        await cluster.Ctl().OkAsync("snapshot", "save", cluster.PathOf("saved.db"));
+        await cluster.Ctl().OkAsync("defrag");
+
+        await member.Server.WaitForLogAsync("the database has no damaged record any more", Limit);
+        await member.StopAsync();
+        await disk.RebootAsync();
+        await member.StartAsync();
+        Assert.Equal($"alice\n{Value}\n", await cluster.Ctl().OkAsync("get", "alice"));
+    }
+
     private static async Task<EtcdCluster> StartAsync(FailingDisk disk, int members, params string[] flags)
     {
         var cluster = await EtcdCluster.StartAsync(ClusterOptions.Of(ServerKind.Netcd, members) with

@@ -115,9 +115,9 @@ public sealed partial class QuarantineTests
         await file.ReplaceAsync(Right, Wrong);
         await AssertQuarantineAsync(victim, "returned");
 
-        await victim.Server.WaitForLogAsync("run: etcdctl", Limit);
+        var replacement = await AdviceAsync(victim, "replace");
         await victim.StopAsync();
-        await ReplaceAsync(cluster, victim, Advice().Match(victim.Server.Log).Groups[1].Value);
+        await ReplaceAsync(cluster, victim, replacement);
         await cluster.WaitHealthyAsync();
         Assert.Equal(Right, await GetAsync(victim.Client));
     }
@@ -134,6 +134,24 @@ public sealed partial class QuarantineTests
         await cluster.WaitHealthyAsync();
         await cluster.AssertSameHashesAsync();
         Assert.Equal(Right, await GetAsync(victims[0].Client));
+    }
+
+    [Fact]
+    public async Task The_printed_commands_end_two_quarantines_without_a_repair()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Flags = ["--auto-repair=false"] });
+        var (sound, removed, replaced) = (cluster.Members[0], cluster.Members[1], cluster.Members[2]);
+        await DamageTogetherAsync(cluster, [removed, replaced]);
+        var removal = (await AdviceAsync(removed, "remove")).Split(' ');
+
+        // A member accepts a change only after it has been connected to its peers for five seconds.
+        await EtcdCluster.UntilAsync("the removal fails", async () => (await cluster.Ctl(sound).RunAsync(removal)).ExitCode == 0);
+        await cluster.DropAsync(removed);
+        replaced.InitialCluster = $"{sound.Name}={sound.PeerUrl},{replaced.Name}={replaced.PeerUrl}";
+        await ReplaceAsync(cluster, replaced, await AdviceAsync(replaced, "replace"));
+
+        await cluster.WaitHealthyAsync();
+        Assert.Equal(Right, await GetAsync(replaced.Client));
     }
 
     [Fact]
@@ -384,6 +402,12 @@ public sealed partial class QuarantineTests
     [GeneratedRegex("run: (etcdutl salvage [^\"]+)\"", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex SalvageAdvice();
 
+    private static async Task<string> AdviceAsync(ManagedMember member, string verb)
+    {
+        await member.Server.WaitForLogAsync($"run: etcdctl member {verb}", Limit);
+        return Advice().Matches(member.Server.Log).Select(static one => one.Groups[1].Value).Last(one => one.Contains(verb, StringComparison.Ordinal));
+    }
+
     private static async Task DamageTogetherAsync(EtcdCluster cluster, IReadOnlyList<ManagedMember> victims)
     {
         cluster.ExpectFailures();
@@ -477,6 +501,7 @@ public sealed partial class QuarantineTests
         await EtcdCluster.UntilAsync(
             "no member was added", async () => command.IsCompleted || (await other.Client.MembersAsync()).Members.Any(static one => one.Name == ""));
         Assert.False(command.IsCompleted, command.IsCompleted ? $"{await command}" : "");
+        await (victim.IsRunning ? victim.Server.WaitForExitAsync() : Task.CompletedTask);
         victim.LoseDisk();
         victim.JoinsExisting = true;
         await victim.StartAsync();

@@ -188,8 +188,8 @@ internal static class ErrorTable
         (Refusal.DamagedAnswer, StatusCode.DataLoss,
             "netcd: the request was carried out, but its answer needs a damaged value"),
         (Refusal.DamagedVoter, StatusCode.FailedPrecondition,
-            "netcd: the only voter has a damaged database, so the cluster cannot grow; overwrite or delete the keys "
-            + "that its log names, and compact"),
+            "netcd: the only voter has a damaged database, so the cluster cannot grow; "
+            + "etcdctl doctor says what helps"),
     ];
 
     private static IEnumerable<(Refusal Refusal, StatusCode Code, string Message)> RaftRows() =>

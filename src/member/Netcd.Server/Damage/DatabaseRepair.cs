@@ -85,9 +85,9 @@ internal sealed class DatabaseRepair(
         }
 
         // A leader in quarantine can send no snapshot, so a voter may stay behind for good, without the newest data.
-        var hasSoundVoter = peers.Exists(one =>
+        var soundVoters = peers.Count(one =>
             core.Cluster.Configuration.Voters.Contains(one.Member.Id) && !_behind.Contains(one.Member.Id));
-        var advice = RepairText.Advice(obstacle, core.Options, hasSoundVoter, hasLeader: hasLog);
+        var advice = RepairText.Advice(obstacle, core, soundVoters, hasLeader: hasLog);
         if ((obstacle, advice) != _logged && !core.State.IsStopping)
         {
             (core.Damage.Obstacle, _logged) = (obstacle, (obstacle, advice));

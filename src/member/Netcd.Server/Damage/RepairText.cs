@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Server.Shared;
 
 namespace Netcd.Server.Damage;
 
@@ -31,23 +32,29 @@ public static class RepairText
         + (string.IsNullOrEmpty(walDirectory) ? "" : $"--wal-dir={ShellText.Quote(walDirectory)} ")
         + "--out=salvaged.db";
 
-    /// <summary>A replacement needs a leader, and a member that serves.</summary>
-    internal static string Advice(RepairObstacle obstacle, MemberOptions options, bool hasSoundVoter, bool hasLeader)
+    /// <summary>A change of members needs a leader and a sound voter. A replacement needs all others.</summary>
+    /// <param name="obstacle">Why the member is not repaired.</param>
+    /// <param name="core">The member.</param>
+    /// <param name="soundVoters">How many other voters answer, and have a sound and recent database.</param>
+    /// <param name="hasLeader">Whether the member's log keeps up with a leader.</param>
+    internal static string Advice(RepairObstacle obstacle, MemberCore core, int soundVoters, bool hasLeader)
     {
-        const string StartOthers = "start the members that are down, and it tries again";
-        if (!hasSoundVoter)
+        var (options, others) = (core.Options, core.Cluster.Configuration.Voters.Count(id => id != core.Id));
+        var first = obstacle switch
         {
-            return $"{StartOthers}. It also serves again if its database turns out to be sound. Otherwise stop it. "
-                + SalvageAdvice(options.DataDirectory, options.WalDirectory);
-        }
-
-        return !hasLeader ? StartOthers : obstacle switch
-        {
-            RepairObstacle.Off => "start it with --auto-repair, or run: ",
-            RepairObstacle.Returned => "give it a sound disk, and run: ",
-            RepairObstacle.Disk => "make room, and it tries again. If the disk fails, give it another, and run: ",
-            _ => $"{StartOthers}. If that does not help, run: ",
-        } + ReplaceCommand(options.Name);
+            RepairObstacle.Off => "start it with --auto-repair",
+            RepairObstacle.Returned => "give it a sound disk",
+            RepairObstacle.Disk => "make room, and it tries again. If the disk fails, give it another",
+            _ => "it tries again by itself",
+        } + (soundVoters < others || !hasLeader ? ". Start any members that are down" : "");
+        return soundVoters == 0
+            ? $"{first}. It also serves again if its database turns out to be sound. Otherwise stop it. "
+                + SalvageAdvice(options.DataDirectory, options.WalDirectory)
+            : !hasLeader ? first
+            : soundVoters < others
+            ? $"{first}. If they are in quarantine too, remove this one, and add it again when the rest serve; "
+                + $"run: etcdctl member remove {core.Id}"
+            : $"{first}. If it stays in quarantine, run: {ReplaceCommand(options.Name)}";
     }
 
     internal static string ReplaceCommand(string name) => $"etcdctl member replace {ShellText.Quote(name)}";

@@ -31,9 +31,10 @@ internal sealed class CheckpointLog(IMemberLog log) : ICheckpointLog
         "failed to save a checkpoint of the index; the next start may be slower",
         new KeyValuePair<string, object?>("error", problem.Message));
 
-    public void CheckPostponed(TimeSpan wait) => log.Log(
+    public void CheckPostponed(TimeSpan wait, IOException? failure) => log.Log(
         RaftLogLevel.Warning,
-        "postponed the background check of the database, which is near its quota",
+        "postponed the background check of the database, which "
+        + (failure is null ? "is near its quota" : $"has failed: {failure.Message}"),
         new KeyValuePair<string, object?>("retry-in", wait));
 
     public void Checked(long bytes, bool hasComparedKeys, TimeSpan took) => log.Log(

@@ -13,8 +13,8 @@ public interface ICheckpointLog
 
     void NotWritten(Exception problem);
 
-    /// <summary>The check has given up, because writes need the pages that it kept.</summary>
-    void CheckPostponed(TimeSpan wait);
+    /// <summary>The check has given up, because a read has failed or writes need the pages that it kept.</summary>
+    void CheckPostponed(TimeSpan wait, IOException? failure);
 
     /// <summary>A check of the whole database has found no new damage.</summary>
     /// <param name="bytes">What it has read.</param>

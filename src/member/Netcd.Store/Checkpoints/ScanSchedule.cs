@@ -8,7 +8,7 @@ namespace Netcd.Store.Checkpoints;
 /// <summary>
 /// Runs the <see cref="DeferredScan"/>: after a start from a checkpoint, which has not read the database, then at every
 /// <see cref="CheckpointOptions.ScrubInterval"/>, and on request. If the scan is in the way of a compaction or of the
-/// quota, it is abandoned, and begins again after a <see cref="Rest"/> that doubles each time.
+/// quota, or a read fails, it is abandoned. It begins again after a <see cref="Rest"/> that doubles each time.
 /// </summary>
 internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, TimeProvider time) : IDisposable
 {
@@ -48,12 +48,7 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
         var now = time.GetTimestamp();
         if (_running?.Scan.IsInTheWay(store.IsDeletingRecords) == true)
         {
-            Dispose();
-            var last = _postponement.Length;
-            _postponement = new Rest(now, last == TimeSpan.Zero ? 10 * Rest.Shortest : 2 * last);
-            Request();
-            options.Log?.CheckPostponed(_postponement.Length);
-            return NextStep.Ended;
+            return Postpone(failure: null);
         }
 
         if (_running is null)
@@ -69,6 +64,10 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
             {
                 return NextStep.Pause(DiskPolicy.ScanPause(time.GetElapsedTime(now)));
             }
+        }
+        catch (IOException failure)
+        {
+            return Postpone(failure);
         }
         catch (CorruptionException damage)
         {
@@ -102,6 +101,16 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
     {
         _running?.Scan.Dispose();
         _running = null;
+    }
+
+    private NextStep Postpone(IOException? failure)
+    {
+        Dispose();
+        var last = _postponement.Length;
+        _postponement = new Rest(time.GetTimestamp(), last == TimeSpan.Zero ? 10 * Rest.Shortest : 2 * last);
+        Request();
+        options.Log?.CheckPostponed(_postponement.Length, failure);
+        return NextStep.Ended;
     }
 
     private NextStep End()

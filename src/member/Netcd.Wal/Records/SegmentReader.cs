@@ -31,6 +31,7 @@ internal sealed class SegmentReader
     private long _filledTo;
     private int _dataStart;
     private int _dataLength;
+    private bool _hasBadSector;
 
     /// <param name="file">The segment.</param>
     /// <param name="isLast">Whether the segment may end in a torn write.</param>
@@ -250,9 +251,23 @@ internal sealed class SegmentReader
         var room = _buffer.AsSpan(_filled);
         var read = _readsDevice
             ? CachedBytes.ReadDevice(_file, _filledTo, room[..(int)Math.Min(room.Length, _fileBytes - _filledTo)])
-            : _file.Read(_filledTo, room);
+            : ReadAhead(room, needed: bytes - _filled);
         _filled += read;
         _filledTo += read;
         return Math.Min(_filled, bytes);
+    }
+
+    // A bad sector may lie behind the last record, where it does no harm.
+    private int ReadAhead(Span<byte> room, int needed)
+    {
+        try
+        {
+            return _file.Read(_filledTo, _hasBadSector ? room[..needed] : room);
+        }
+        catch (IOException failure) when (!_hasBadSector && BadSector.Explains(failure))
+        {
+            _hasBadSector = true;
+            return ReadAhead(room, needed);
+        }
     }
 }

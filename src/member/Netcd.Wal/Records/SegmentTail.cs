@@ -38,7 +38,7 @@ internal sealed class SegmentTail
 
     private static int WalTailChunkBytes => Knob.Of(64 * 1024, least: 512);
 
-    /// <summary>Returns null if only zeros follow the offset.</summary>
+    /// <summary>Returns null if only zeros follow the offset. Bad sectors count as zeros.</summary>
     /// <param name="file">The last segment.</param>
     /// <param name="offset">Where its readable records end.</param>
     /// <param name="lastIndex">The last entry or snapshot in those records.</param>
@@ -49,11 +49,11 @@ internal sealed class SegmentTail
         var chunk = new byte[Math.Clamp(end - offset, 0, WalTailChunkBytes)];
         for (var position = offset; position < end; position += chunk.Length)
         {
-            if (chunk.AsSpan(0, file.Read(position, chunk)).ContainsAnyExcept((byte)0))
+            if (chunk.AsSpan(0, BadSector.ReadAround(file, position, chunk)).ContainsAnyExcept((byte)0))
             {
                 end = Math.Min(file.Length, end + ZerosAfterDataBytes);
                 var bytes = new byte[Math.Clamp(end - offset, 0, Array.MaxLength)];
-                file.Read(offset, bytes);
+                BadSector.ReadAround(file, offset, bytes);
                 return new SegmentTail(bytes, offset, lastIndex, state);
             }
         }

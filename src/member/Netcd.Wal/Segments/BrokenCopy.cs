@@ -19,7 +19,9 @@ internal static class BrokenCopy
         using (var copy = disk.Open(temporary, DiskOpenMode.Create))
         {
             var chunk = new byte[WalRepairChunkBytes];
-            for (long position = 0; segment.File.Read(position, chunk) is > 0 and var read; position += read)
+            for (long position = 0;
+                BadSector.ReadAround(segment.File, position, chunk) is > 0 and var read;
+                position += read)
             {
                 if (chunk.AsSpan(0, read).ContainsAnyExcept((byte)0))
                 {

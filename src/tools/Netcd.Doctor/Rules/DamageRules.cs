@@ -96,6 +96,9 @@ internal static class DamageRules
             "journalctl -u etcd | grep 'the database is damaged'"),
         new("If it does, overwrite or delete that key. The next compaction then removes the damaged value."),
         new(
+            "If it names pages of the disk, the page cache may have their last sound copy. Do not stop the member "
+            + "before you have tried to save a snapshot and to defragment, which writes them again."),
+        new(
             $"Otherwise stop {member}, and salvage its files on its machine. That also prints how to restore them.",
             "etcdutl salvage --data-dir=DIR --out=salvaged.db"),
     ];

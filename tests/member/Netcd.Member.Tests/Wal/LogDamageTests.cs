@@ -12,6 +12,30 @@ public sealed class LogDamageTests
     private const string FirstSegment = WalPath + "/0000000000000000-0000000000000000.wal";
     private const int EntryBytes = 90;
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_bad_sector_fails_a_start_only_if_it_has_records(bool isTorn)
+    {
+        var (bytes, ends) = TenEntries();
+        var padded = new byte[6 * 4096];
+        bytes.CopyTo(padded, 0);
+        padded[ends[^1] + 600] = isTorn ? (byte)1 : (byte)0;
+        for (var block = 0; block < 6; block++)
+        {
+            var disk = DiskWith(padded).Kill();
+            disk.BreakBlock(FirstSegment, block * 4096, isCached: false);
+            if (block == 0)
+            {
+                Assert.Throws<IOException>(() => WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out _, SmallSegments));
+                continue;
+            }
+
+            using var log = WriteAheadLog.Open(disk, WalPath, WalSnapshot.Start, out var content, SmallSegments);
+            Assert.Equal((10, isTorn), (content.Entries.Count, content.Repaired));
+        }
+    }
+
     [Fact]
     public void A_log_truncated_at_any_offset_opens_with_the_records_before_it()
     {

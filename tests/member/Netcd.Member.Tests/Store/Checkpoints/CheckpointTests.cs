@@ -272,6 +272,18 @@ public sealed class CheckpointTests
     }
 
     [Fact]
+    public void A_read_that_times_out_postpones_the_scan()
+    {
+        const int TimedOut = 110;
+        using var store = new CheckpointedStore(Large());
+        store.Disk.FailCall(SimCall.Read, 1, TimedOut);
+
+        store.RunUntil("checked");
+
+        Assert.Equal(["loaded", "postponed", "checked"], store.Lines);
+    }
+
+    [Fact]
     public void Without_room_on_the_disk_the_store_goes_on_and_tries_again()
     {
         using var store = new CheckpointedStore(new SimDisk { FreeSpaceBytes = 100 << 20 });

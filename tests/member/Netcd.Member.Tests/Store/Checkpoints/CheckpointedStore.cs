@@ -104,7 +104,7 @@ internal sealed class CheckpointedStore : ICheckpointLog, IDisposable
 
     void ICheckpointLog.NotWritten(Exception problem) => Lines.Add("not written");
 
-    void ICheckpointLog.CheckPostponed(TimeSpan wait) => Lines.Add("postponed");
+    void ICheckpointLog.CheckPostponed(TimeSpan wait, IOException? failure) => Lines.Add("postponed");
 
     void ICheckpointLog.Checked(long bytes, bool hasComparedKeys, TimeSpan took) => Lines.Add(hasComparedKeys ? "checked" : "pages checked");
 }
