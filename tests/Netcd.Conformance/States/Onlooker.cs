@@ -65,7 +65,7 @@ internal sealed class Onlooker(StateStage stage, string line)
     };
 
     // etcd lacks the route, and counts because it answers.
-    private static string StandingOf(HttpResponseMessage response, string text) => ((int)response.StatusCode, text.Split(' ')[^1]) switch
+    private static string StandingOf(HttpResponseMessage response, string text) => ((int)response.StatusCode, text.Split(' ').Last(static word => word != "confirmed")) switch
     {
         (404, _) or (200, "ready" or "declines") => "counts",
         (200, "unfit") => "unfit",
