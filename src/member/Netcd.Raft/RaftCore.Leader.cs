@@ -177,13 +177,14 @@ internal sealed partial class RaftCore
             return;
         }
 
+        progress.BecomeProbe();
         if (status == SnapshotDelivery.Failed)
         {
-            // Otherwise the next probe would start after a snapshot that the follower does not have.
-            progress.PendingSnapshot = LogIndex.Zero;
+            // The follower may have more entries than it has acknowledged, and a leader in quarantine can send no
+            // snapshot at all. So probe from the end of the log, as a new leader does.
+            progress.Next = Log.LastIndex.Next;
         }
 
-        progress.BecomeProbe();
         _logger.Write(
             RaftLogLevel.Debug,
             $"{Id} snapshot {(status == SnapshotDelivery.Failed ? "failed" : "succeeded")}, resumed sending "
@@ -387,7 +388,9 @@ internal sealed partial class RaftCore
         }
 
         // An answer without news can still end a probe, because the logs may be equal after an unreachable report.
-        var endsProbe = progress.Match == message.Index && progress.State == ProgressState.Probe;
+        // One without an index answers a message of an earlier term, and says nothing about the log.
+        var endsProbe = progress.Match == message.Index && message.Index > LogIndex.Zero
+            && progress.State == ProgressState.Probe;
         if (!progress.TryUpdate(message.Index) && !endsProbe)
         {
             return;
