@@ -241,9 +241,7 @@ public sealed partial class WriteAheadLog : IDisposable
                 WriteBatch();
                 Cut();
                 _mustSync = false;
-
-                // A new leader may have cut entries off, so an earlier name can have the highest index.
-                return (_names[^2].Sequence, _names.Max(static name => name.FirstIndex).Next);
+                return (_names[^2].Sequence, _names[^1].FirstIndex.Next);
             }
             catch (Exception failure)
             {
@@ -282,8 +280,8 @@ public sealed partial class WriteAheadLog : IDisposable
     {
         lock (_gate)
         {
-            var covering = _segments.FindIndex(segment => segment.Name.FirstIndex >= index);
-            var keepFrom = (covering < 0 ? _segments.Count : covering) - 1;
+            // Search from the end, as a start does: after a new leader has cut entries off, names are not in order.
+            var keepFrom = _segments.FindLastIndex(segment => segment.Name.FirstIndex < index);
             for (var i = 0; i < keepFrom; i++)
             {
                 Invariant.Check(_segments[i].IsClosed, $"{_segments[i].Path} is released while it is written");

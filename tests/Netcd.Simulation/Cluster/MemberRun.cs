@@ -131,7 +131,7 @@ internal sealed class MemberRun : IAccessLogOutput
         var options = Options() with { RequestObserver = accessLog };
         try
         {
-            _world.OtherReleases.BeforeStart(Disk, HasDamage);
+            _world.OtherReleases.BeforeStart(Disk, HasDamage || Machine == _world.IdleDamages.WithDamagedLog);
             var formation = await new FormationPlanner(options).DecideAsync(CancellationToken.None);
             _member = Member.Open(options with { Formation = formation });
         }

@@ -322,6 +322,27 @@ public sealed class WriteAheadLogTests
     }
 
     [Fact]
+    public void A_segment_is_released_although_its_name_has_an_index_that_a_new_leader_has_cut_off()
+    {
+        // Found by the simulator with seed 109200672.
+        var disk = NewDisk();
+        using var log = WriteAheadLog.Create(disk, WalPath, "m"u8, SmallSegments);
+        AppendAndPersist(log, NewState(1), [.. Enumerable.Range(1, 20).Select(index => NewEntry((ulong)index, bytes: 300))]);
+        AppendAndPersist(log, NewState(2, term: 2), NewEntry(2, term: 2));
+        var (sequence, after) = log.TryStartSegment()!.Value;
+        AppendAndPersist(log, NewState(4, term: 2), NewEntry(3, term: 2), NewEntry(4, term: 2), NewEntry(5, term: 2));
+        Assert.Contains("0000000000000001-0000000000000015.wal", disk.List(WalPath));
+
+        var snapshot = NewSnapshot(4) with { Term = new Term(2) };
+        log.SaveSnapshot(snapshot);
+        log.ReleaseTo(snapshot.Index);
+
+        Assert.Equal(2, FilePurger.Purge(disk, WalPath, ".wal", 1, onlyUnlocked: true).Count);
+        Assert.Equal((1UL, snapshot.Index), (sequence, after));
+        Assert.Equal("2/5", Text(WriteAheadLog.Read(disk, WalPath, snapshot).Entries));
+    }
+
+    [Fact]
     public void Segments_before_the_oldest_requested_snapshot_are_not_read()
     {
         var disk = NewDisk();
