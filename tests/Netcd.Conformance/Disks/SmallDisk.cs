@@ -1,13 +1,11 @@
-using System.Diagnostics;
 using Netcd.TestKit;
 
 namespace Netcd.Conformance.Disks;
 
 /// <summary>A small file system that a test may fill. Needs root.</summary>
 /// <remarks>
-/// It is mounted only in the mount namespace of a holder process, and the test's path is a link through that process's
-/// working directory. So there is no disk beneath the path: without the holder, the link dangles and writes fail. The
-/// holder exits when its input closes, also if this process is killed, and the kernel then frees the file system.
+/// Only a <see cref="MountHolder"/> has the mount, and the test's path is a link through that process's working
+/// directory. So there is no disk beneath the path: without the holder, the link dangles and writes fail.
 /// </remarks>
 internal sealed class SmallDisk : IAsyncDisposable
 {
@@ -38,35 +36,22 @@ internal sealed class SmallDisk : IAsyncDisposable
         done
         """;
 
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(3);
-
-    private readonly Process _holder;
+    private readonly MountHolder _holder;
     private readonly string _path;
-
-    // The last part is unique, so this path leads nowhere if another process gets the holder's ID.
-    private readonly string _root;
     private long _sizeBytes;
 
     private SmallDisk(string mount, string path, long sizeBytes)
     {
-        var folder = $"netcd-{Guid.NewGuid():N}";
-        string[] shell = ["sh", "-eCc", $"{mount}\n{Hold}", "sh", $"{sizeBytes}", folder, $"{path}.img"];
-        _holder = Process.Start(new ProcessStartInfo("unshare", ["--mount", "--propagation=private", .. shell])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!; // Null only with UseShellExecute.
+        _holder = new MountHolder(folder => ["sh", "-eCc", $"{mount}\n{Hold}", "sh", $"{sizeBytes}", folder, $"{path}.img"]);
         _path = path;
-        _root = $"/proc/{_holder.Id}/cwd/{folder}";
         _sizeBytes = sizeBytes;
     }
 
     public int HolderId => _holder.Id;
 
-    public long FreeBytes => new DriveInfo(_root).AvailableFreeSpace;
+    public long FreeBytes => new DriveInfo(_holder.Root).AvailableFreeSpace;
 
-    private string Filler => Path.Combine(_root, "filler");
+    private string Filler => Path.Combine(_holder.Root, "filler");
 
     /// <summary>Makes a tmpfs at a path that does not exist yet.</summary>
     public static Task<SmallDisk> InMemoryAsync(string path, long sizeBytes) => MountAsync(MountMemory, path, sizeBytes);
@@ -80,8 +65,7 @@ internal sealed class SmallDisk : IAsyncDisposable
     public async Task ResizeAsync(long sizeBytes)
     {
         CheckSize(sizeBytes);
-        await _holder.StandardInput.WriteLineAsync($"{sizeBytes}");
-        await WaitForHolderAsync();
+        await _holder.RunAsync($"{sizeBytes}");
         _sizeBytes = sizeBytes;
     }
 
@@ -125,13 +109,7 @@ internal sealed class SmallDisk : IAsyncDisposable
         System.IO.File.Delete(Filler);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        // This is also what the holder sees when this process is killed.
-        await _holder.StandardInput.BaseStream.DisposeAsync();
-        await _holder.WaitForExitAsync().WaitAsync(TimeLimit);
-        _holder.Dispose();
-    }
+    public ValueTask DisposeAsync() => _holder.DisposeAsync();
 
     private static async Task<SmallDisk> MountAsync(string mount, string path, long sizeBytes)
     {
@@ -140,8 +118,8 @@ internal sealed class SmallDisk : IAsyncDisposable
         var disk = new SmallDisk(mount, path, sizeBytes);
         try
         {
-            await disk.WaitForHolderAsync();
-            Directory.CreateSymbolicLink(path, disk._root);
+            await disk._holder.WaitAsync();
+            Directory.CreateSymbolicLink(path, disk._holder.Root);
             return disk;
         }
         catch
@@ -156,14 +134,5 @@ internal sealed class SmallDisk : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(sizeBytes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(sizeBytes, SizeBytesMax);
-    }
-
-    private async Task WaitForHolderAsync()
-    {
-        if (await _holder.StandardOutput.ReadLineAsync().WaitAsync(TimeLimit) is not "ready")
-        {
-            var error = await _holder.StandardError.ReadToEndAsync().WaitAsync(TimeLimit);
-            throw new InvalidOperationException($"cannot mount {_path}: {error}");
-        }
     }
 }

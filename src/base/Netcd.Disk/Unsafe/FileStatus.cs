@@ -14,6 +14,9 @@ internal static class FileStatus
     private const int Device = 0x2000;
     private const int TypeMask = 0xF000;
 
+    // AT_EMPTY_PATH
+    private const int EmptyPath = 0x1000;
+
     // Offset of the mode in struct statx, equal on all processors.
     private const int ModeOffset = 28;
 
@@ -38,8 +41,7 @@ internal static class FileStatus
     /// <summary>Whether a path leads to an open file; true also if the system does not say.</summary>
     internal static bool IsAt(int descriptor, string path)
     {
-        // AT_EMPTY_PATH, STATX_INO, and the places of the inode's and the device's numbers.
-        const int EmptyPath = 0x1000;
+        // STATX_INO, and the places of the inode's and the device's numbers.
         const uint Inode = 0x100;
         var (inode, device) = (32..40, 136..144);
         Span<byte> open = stackalloc byte[256];
@@ -51,31 +53,20 @@ internal static class FileStatus
     }
 
     /// <summary>Whether the file system says that it ignores O_DIRECT for an open file, as ext4 can.</summary>
-    internal static bool IgnoresDirect(int descriptor)
-    {
-        // AT_EMPTY_PATH, STATX_DIOALIGN, and the offset of the alignment of offsets.
-        const int EmptyPath = 0x1000;
-        const uint Alignment = 0x2000;
-        const int AlignmentOffset = 156;
-        Span<byte> status = stackalloc byte[256];
-        byte empty = 0;
-        return NativeMethods.Status(descriptor, in empty, EmptyPath, Alignment, ref status[0]) == 0
-            && (BitConverter.ToUInt32(status) & Alignment) != 0
-            && BitConverter.ToUInt32(status[AlignmentOffset..]) == 0;
-    }
+    /// <remarks>It asks for STATX_DIOALIGN, and reads the alignment of offsets.</remarks>
+    internal static bool IgnoresDirect(int descriptor) => FieldOf(descriptor, mask: 0x2000, offset: 156) == 0;
 
-    /// <summary>Number of names of an open file; null if the system does not say.</summary>
-    internal static uint? LinksOf(int descriptor)
+    /// <summary>Number of names of an open file (STATX_NLINK); null if the system does not say.</summary>
+    internal static uint? LinksOf(int descriptor) => FieldOf(descriptor, mask: 4, offset: 16);
+
+    // The first field of struct statx says which others are valid.
+    private static uint? FieldOf(int descriptor, uint mask, int offset)
     {
-        // AT_EMPTY_PATH, STATX_NLINK, and the offset of that field. The first field says which others are valid.
-        const int EmptyPath = 0x1000;
-        const uint Links = 4;
-        const int LinksOffset = 16;
         Span<byte> status = stackalloc byte[256];
         byte empty = 0;
-        return NativeMethods.Status(descriptor, in empty, EmptyPath, Links, ref status[0]) == 0
-            && (BitConverter.ToUInt32(status) & Links) != 0
-            ? BitConverter.ToUInt32(status[LinksOffset..])
+        return NativeMethods.Status(descriptor, in empty, EmptyPath, mask, ref status[0]) == 0
+            && (BitConverter.ToUInt32(status) & mask) != 0
+            ? BitConverter.ToUInt32(status[offset..])
             : null;
     }
 }
