@@ -67,18 +67,20 @@ internal sealed class RewriteBudget(World world)
             Check(run, view, commit);
         }
 
+        // One step can release pages, spend them on deletions, and begin their commit.
+        var allowance = backend.Budget.Rewrites;
+        var allowed = allowance.GrowthBytes + allowance.FreeBytes;
         if (view.Active != seen.Active)
         {
             if (view.Frozen is { DeleteCount: > 0 } frozen && frozen == seen.Active && !ChangesOtherBuckets(frozen))
             {
-                seen.Commit = new Commit(frozen, view, seen.AllowedBytes, OwnBytes(view, frozen));
+                seen.Commit = new Commit(frozen, view, Math.Max(seen.AllowedBytes, allowed), OwnBytes(view, frozen));
             }
 
             (seen.Active, seen.AllowedBytes) = (view.Active, 0);
         }
 
-        var allowance = backend.Budget.Rewrites;
-        seen.AllowedBytes = Math.Max(seen.AllowedBytes, allowance.GrowthBytes + allowance.FreeBytes);
+        seen.AllowedBytes = Math.Max(seen.AllowedBytes, allowed);
         view.Release();
     }
 

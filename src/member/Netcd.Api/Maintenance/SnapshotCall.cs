@@ -27,7 +27,7 @@ internal sealed class SnapshotCall : PumpedCall
     private const int BlobField = 3;
     private const int VersionField = 4;
 
-    private readonly byte[] _version;
+    private byte[] _version = [];
     private Author _author;
     private DatabaseImage? _snapshot;
     private IncrementalHash? _hash;
@@ -36,8 +36,9 @@ internal sealed class SnapshotCall : PumpedCall
     private bool _isHashMade;
 
     public SnapshotCall(SnapshotMethod method, StreamOut output, in CallHead head)
-        : base(method, output, RequestShapes.SnapshotRequest, head) =>
-        _version = Encoding.UTF8.GetBytes(Api.Member.Store.StorageVersion ?? "");
+        : base(method, output, RequestShapes.SnapshotRequest, head)
+    {
+    }
 
     protected override void Receive(ReadOnlySpan<byte> message)
     {
@@ -71,6 +72,7 @@ internal sealed class SnapshotCall : PumpedCall
         if (_snapshot is null)
         {
             _began = Api.Time.GetTimestamp();
+            _version = Encoding.UTF8.GetBytes(Api.Member.Store.StorageVersion ?? "");
             _snapshot = Api.Member.Store.OpenImage(mayEnd: true);
 
             // A client that stops before the end has still got a part of the data.

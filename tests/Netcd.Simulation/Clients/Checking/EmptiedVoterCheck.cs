@@ -25,7 +25,8 @@ internal sealed class EmptiedVoterCheck(World world, Prng prng)
     public async Task RunAsync()
     {
         var followers = world.Cluster.Running
-            .Where(static run => run is { IsServing: true, Member: { IsLearner: false, Leader.IsNone: false } member } && member.Leader != member.Id).ToList();
+            .Where(static run => run is { IsServing: true, Member: { IsLearner: false, Leader.IsNone: false } member } && member.Leader != member.Id
+                && member.Members.Any(one => one.Id == member.Id)).ToList();
         if (followers.Count == 0 || !prng.Percent(Percent))
         {
             return;
