@@ -54,10 +54,7 @@ public sealed partial class QuarantineTests
         await first.ReplaceAsync(ServerKind.Netcd);
         while (cluster.Members.Count < 3)
         {
-            var joiner = cluster.Add(ServerKind.Netcd);
-            await new Etcdctl(first.ClientUrl).OkAsync("member", "add", joiner.Name, $"--peer-urls={joiner.PeerUrl}");
-            (joiner.JoinsExisting, joiner.InitialCluster) = (true, string.Join(',', cluster.Members.Select(static one => $"{one.Name}={one.PeerUrl}")));
-            await joiner.StartAsync();
+            await (await AddAsync(cluster)).StartAsync();
             await cluster.WaitHealthyAsync();
         }
 
@@ -134,6 +131,135 @@ public sealed partial class QuarantineTests
         await cluster.WaitHealthyAsync();
         await cluster.AssertSameHashesAsync();
         Assert.Equal(Right, await GetAsync(victims[0].Client));
+    }
+
+    [Fact]
+    public async Task A_member_gives_no_advice_while_its_source_repairs_another()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 2));
+        var (source, victim) = (cluster.Members[0], cluster.Members[1]);
+        for (var i = 0; i < 16; i++)
+        {
+            await source.Client.PutAsync("more than a socket holds", new string('v', 1_400_000));
+        }
+
+        var header = (await victim.Client.StatusAsync()).Header;
+        using var http = new HttpClient(new SocketsHttpHandler { MaxResponseDrainSize = 0 });
+        using var request = new HttpRequestMessage(HttpMethod.Post, source.PeerUrl + "/members/database");
+        request.Headers.Add("X-Etcd-Cluster-ID", $"{header.ClusterId:x}");
+        request.Headers.Add("X-Server-From", $"{header.MemberId:x}");
+        await victim.StopAsync();
+        await new DamagedFile(victim.DataDirectory).ReplaceAsync(Right, Wrong);
+        cluster.ExpectFailures();
+        using (var unread = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead))
+        {
+            unread.EnsureSuccessStatusCode();
+            victim.Launch();
+            await victim.Server.WaitForLogAsync("elected leader", Limit);
+
+            // It asks twice in each election timeout.
+            await Task.Delay(TimeSpan.FromSeconds(3));
+        }
+
+        await victim.Server.WaitForLogAsync(Repaired, Limit);
+        Assert.DoesNotContain("it needs a netcd member", victim.Server.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_wrong_value_in_etcd_does_not_stop_the_repair_from_confirmed_data()
+    {
+        await using var cluster = await StartAsync(new ClusterOptions(ServerKind.Netcd, ServerKind.Netcd, ServerKind.Go));
+        var (victim, etcd) = (cluster.Members[1], cluster.Members[2]);
+        await etcd.StopAsync();
+        await new DamagedFile(etcd.DataDirectory).ReplaceAsync(Right, Wrong);
+        await etcd.StartAsync();
+        await cluster.WaitHealthyAsync();
+        Assert.Equal(Wrong, await GetAsync(etcd.Client));
+
+        await DamageTogetherAsync(cluster, [victim]);
+
+        await victim.Server.WaitForLogAsync(Repaired, Limit);
+        await cluster.WaitHealthyAsync();
+        Assert.Equal(Right, await GetAsync(victim.Client));
+    }
+
+    [Fact]
+    public async Task No_removal_is_advised_if_only_members_in_quarantine_have_the_newest_data()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3) with { Flags = ["--auto-repair=false", "--snapshot-count=2"] });
+        var (behind, victims) = (cluster.Members[0], cluster.Members.Skip(1).ToList());
+        await behind.StopAsync();
+        await cluster.WaitHealthyAsync();
+        await victims[0].Client.PutAsync("newest", "acknowledged");
+        await Task.WhenAll(victims.Select(ForgetLogAsync));
+        await DamageTogetherAsync(cluster, victims);
+        behind.Launch();
+
+        // The member that is behind answers by then, and the advice has been reconsidered.
+        await behind.Server.WaitForLogAsync("elected leader", Limit);
+        await Task.WhenAll(victims.Select(static one => one.Server.WaitForLogAsync("run: etcdutl salvage", Limit)));
+        await Task.Delay(TimeSpan.FromSeconds(3));
+
+        Assert.All(victims, static one => Assert.DoesNotContain("run: etcdctl member", one.Server.Log, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_printed_flag_brings_back_a_lone_member_that_finds_damage_while_it_grows()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1) with { Flags = ["--snapshot-count=2"] });
+        var first = cluster.Members[0];
+        await ForgetLogAsync(first);
+        await first.ReplaceAsync(ServerKind.Netcd);
+        cluster.ExpectFailures();
+        await new DamagedFile(first.DataDirectory).ReplaceAsync(Right, Wrong);
+        var joiner = await AddAsync(cluster);
+        joiner.Launch();
+
+        await first.Server.WaitForLogAsync("stop both, and start this one once with --force-new-cluster", Limit);
+        await joiner.KillAsync();
+        await first.StopAsync();
+        first.OwnFlags = ["--force-new-cluster"];
+        await first.StartAsync();
+
+        Assert.Equal("sound\n", await cluster.Ctl(first).OkAsync("get", "bob", "--print-value-only"));
+        Assert.Contains("DataLoss", (await cluster.Ctl(first).RunAsync("get", Key)).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_lone_member_that_finds_damage_while_it_grows_is_repaired_from_its_learner()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1) with { Flags = ["--snapshot-count=2", "--strict-reconfig-check=false"] });
+        var first = cluster.Members[0];
+        await (await AddAsync(cluster, "--learner")).StartAsync();
+        await ForgetLogAsync(first);
+        await first.ReplaceAsync(ServerKind.Netcd);
+        await cluster.WaitHealthyAsync();
+        cluster.ExpectFailures();
+        await new DamagedFile(first.DataDirectory).ReplaceAsync(Right, Wrong);
+
+        var joiner = await AddAsync(cluster);
+        joiner.Launch();
+
+        await first.Server.WaitForLogAsync(Repaired, Limit);
+        await cluster.WaitHealthyAsync();
+        await cluster.AssertSameHashesAsync([first, joiner]);
+        Assert.Equal(Right, await GetAsync(joiner.Client));
+    }
+
+    [Fact]
+    public async Task Two_members_with_the_same_damage_do_not_outvote_the_sound_one()
+    {
+        await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 3));
+        var (sound, victims) = (cluster.Members[0], cluster.Members.Skip(1).ToList());
+        cluster.ExpectFailures();
+        await Task.WhenAll(victims.Select(static one => new DamagedFile(one.DataDirectory).ReplaceAsync(Right, Wrong)));
+
+        await sound.Client.CompactAsync((await sound.Client.PutAsync("later", "v")).Header.Revision, physical: true);
+
+        await Task.WhenAll(victims.Select(static one => one.Server.WaitForLogAsync(Repaired, Limit)));
+        await cluster.WaitHealthyAsync();
+        Assert.Equal(Right, await GetAsync(victims[0].Client));
+        Assert.DoesNotContain("quarantine", sound.Server.Log, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -337,9 +463,7 @@ public sealed partial class QuarantineTests
     public async Task A_damaged_lone_voter_does_not_outvote_its_sound_learner()
     {
         await using var cluster = await StartAsync(ClusterOptions.Of(ServerKind.Netcd, 1));
-        var (voter, learner) = (cluster.Members[0], cluster.Add(ServerKind.Netcd));
-        await new Etcdctl(voter.ClientUrl).OkAsync("member", "add", learner.Name, "--learner", $"--peer-urls={learner.PeerUrl}");
-        (learner.JoinsExisting, learner.InitialCluster) = (true, $"{voter.Name}={voter.PeerUrl},{learner.Name}={learner.PeerUrl}");
+        var (voter, learner) = (cluster.Members[0], await AddAsync(cluster, "--learner"));
         await learner.StartAsync();
         await cluster.WaitHealthyAsync();
 
@@ -406,6 +530,27 @@ public sealed partial class QuarantineTests
     {
         await member.Server.WaitForLogAsync($"run: etcdctl member {verb}", Limit);
         return Advice().Matches(member.Server.Log).Select(static one => one.Groups[1].Value).Last(one => one.Contains(verb, StringComparison.Ordinal));
+    }
+
+    private static async Task<ManagedMember> AddAsync(EtcdCluster cluster, params string[] flags)
+    {
+        var joiner = cluster.Add(ServerKind.Netcd);
+        await new Etcdctl(cluster.Members[0].ClientUrl).OkAsync(["member", "add", joiner.Name, $"--peer-urls={joiner.PeerUrl}", .. flags]);
+        (joiner.JoinsExisting, joiner.InitialCluster) = (true, string.Join(',', cluster.Members.Select(static one => $"{one.Name}={one.PeerUrl}")));
+        return joiner;
+    }
+
+    // After its next start, the member's log begins after all that has been written so far.
+    private static async Task ForgetLogAsync(ManagedMember member)
+    {
+        var written = (await member.Client.StatusAsync()).RaftIndex;
+        await EtcdCluster.UntilAsync("no snapshot was saved", async () =>
+        {
+            await member.Client.PutAsync("filler", "v");
+            return Directory.GetFiles(member.DataDirectory + "/member/snap", "*.snap").Any(path => Convert.ToUInt64(path[^21..^5], 16) > written);
+        });
+        await member.Client.PutAsync("filler", "v");
+        await member.Client.DefragmentAsync();
     }
 
     private static async Task DamageTogetherAsync(EtcdCluster cluster, IReadOnlyList<ManagedMember> victims)

@@ -126,17 +126,15 @@ internal sealed class DatabaseDamages(World world, Prng prng)
     {
         var members = world.Cluster.Running.Where(static run => !run.Machine.IsRemoved).ToList();
         var (sick, serving) = (members.FindAll(static run => run.Member.State.LacksDatabase), members.FindAll(static run => run.IsServing));
-
-        // A leader in quarantine can send no snapshot.
-        if (sick.Find(static run => run.Member.Leader == run.Member.Id) is { } leader)
-        {
-            serving.RemoveAll(run => run.Member.RaftLog.LastIndex.Next < leader.Member.RaftLog.FirstIndex);
-        }
-
+        serving.RemoveAll(IsStranded);
         var hasSource = serving.Count >= 2 || serving.Exists(static run => run.Member.Store.Backend.IsConfirmed);
         return sick.Count > 0 && sick.TrueForAll(run => !IsSoundAgain(run)
             && (!hasSource || (run.Member.Damage.Obstacle == RepairObstacle.Returned && _strikes[run.Machine] > 1)));
     }
+
+    /// <summary>Whether a member needs a snapshot from a leader in quarantine, which can send none.</summary>
+    public bool IsStranded(MemberRun run) => world.Cluster.Running.Any(leader =>
+        leader.Member.State.LacksDatabase && leader.Member.Leader == leader.Member.Id && run.Member.RaftLog.LastIndex.Next < leader.Member.RaftLog.FirstIndex);
 
     public string Describe() => string.Concat(_suspects.Keys.Select(static machine =>
         $"{machine.Name} waits for a repair ({(machine.Run is { IsOpen: true } run ? run.Member.Damage.Obstacle : null)})\n"));
@@ -167,7 +165,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         var hasVoters = world.Cluster.Members.Count(one => !one.IsLearner && !world.Cluster.IsRemoved(one.Id)) >= 2
             && (machine.Run is { IsOpen: true } run ? VotersOf(run) >= 2 : !world.ChangesMembers);
         if (world.HealedAt is not null || bytes.Length == 0 || !hasVoters || IsSuspect(machine) || machine.IsRemoved || !IsSealed(machine)
-            || !world.LogDamages.AreLogsWhole())
+            || !world.LogDamages.AreLogsWhole() || !machine.Disk.CrashKeepNothing().DirectoryExists(Layout.Wal))
         {
             return;
         }
@@ -230,9 +228,9 @@ internal sealed class DatabaseDamages(World world, Prng prng)
                 world.Fail("repair", $"{machine.Name} has not kept its damaged database");
             }
         }
-        else if (_lifted.Remove(machine) && !IsWhole(machine))
+        else if (_lifted.Remove(machine) && (!IsWhole(machine) || run.Member.Store.State.IsUnchecked))
         {
-            world.Fail("quarantine", $"{machine.Name} has left its quarantine with a damaged database");
+            world.Fail("quarantine", $"{machine.Name} has left its quarantine with a damaged database, or with its old index");
         }
     }
 

@@ -23,11 +23,11 @@ internal sealed class DatabaseFetcher(PeerContext context)
         $"{Version} {offer.Index.Value} {offer.Revision} {offer.CompactRevision} {offer.Bytes}");
 
     /// <inheritdoc cref="IPeerClient.FetchDatabaseAsync"/>
-    public async Task FetchAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept)
+    public async Task<bool> FetchAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept)
     {
         if (PeerUrl.TryParse(peerUrl) is not { } url || context.Gate.Host is not { } host)
         {
-            return;
+            return false;
         }
 
         try
@@ -40,7 +40,7 @@ internal sealed class DatabaseFetcher(PeerContext context)
             if (!response.IsSuccessStatusCode || TryRead(PeerAnswers.First(response, OfferHeader)) is not { } offer
                 || accept(offer) is not { } file)
             {
-                return;
+                return response.Headers.RetryAfter is not null;
             }
 
             var stream = await response.Content.ReadAsStreamAsync(CancellationToken.None);
@@ -54,6 +54,8 @@ internal sealed class DatabaseFetcher(PeerContext context)
         {
             // The caller finds the file incomplete.
         }
+
+        return false;
     }
 
     private static DatabaseOffer? TryRead(string text) =>

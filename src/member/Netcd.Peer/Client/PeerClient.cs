@@ -20,8 +20,8 @@ internal sealed class PeerClient(PeerHttp http) : IPeerClient
     /// <summary>Null for a client without a member.</summary>
     public DatabaseFetcher? Fetcher { get; init; }
 
-    public Task FetchDatabaseAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept) =>
-        Fetcher?.FetchAsync(peerUrl, accept) ?? Task.CompletedTask;
+    public Task<bool> FetchDatabaseAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept) =>
+        Fetcher?.FetchAsync(peerUrl, accept) ?? Task.FromResult(false);
 
     public async Task<RemoteCluster?> MembersAsync(string peerUrl, CancellationToken cancellation)
     {

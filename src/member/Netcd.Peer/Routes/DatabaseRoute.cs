@@ -26,6 +26,7 @@ internal sealed class DatabaseRoute(PeerContext context)
         }
         else if (Interlocked.Exchange(ref _isBusy, 1) == 1)
         {
+            http.Response.Headers.RetryAfter = "1";
             await Answers.ErrorAsync(http, 503, "another member is fetching the database");
         }
         else

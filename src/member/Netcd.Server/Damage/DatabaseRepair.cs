@@ -18,16 +18,14 @@ namespace Netcd.Server.Damage;
 internal sealed class DatabaseRepair(
     MemberCore core, RequestIntake intake, PeerPrograms programs, Housekeeper housekeeper)
 {
-    private const int OpinionAttemptsMax = 10;
-
     // Each transfer makes two peers read their databases, so the pause after a failed one doubles.
     private const int DoublingsMax = 9;
 
-    private readonly PeerHashes _hashes = new(core);
+    private readonly RepairWitnesses _witnesses = new(core, programs);
     private readonly IWorkLane _disk = core.Options.Runtime.NewLane("repair", 1, WorkLanes.BoundedByCallers);
 
-    // The peers whose last offer lacked entries that this member had.
-    private readonly HashSet<MemberId> _behind = [];
+    // Whether a peer that may become the source was repairing another member at the last attempt.
+    private bool _isSourceBusy;
     private (int Count, long At) _transfers;
     private bool _isDone;
     private SecondLook? _secondLook;
@@ -74,7 +72,7 @@ internal sealed class DatabaseRepair(
 
     private async Task<bool> TryAsync()
     {
-        var hasLog = await intake.ReadIndexAsync() == Refusal.None;
+        var hasLog = await HasLogAsync();
         var peers = await programs.SoundPeersAsync(core.Status.Leader);
         var (obstacle, detail) = Ban != RepairObstacle.None ? (Ban, "")
             : hasLog ? await FetchAsync(peers)
@@ -84,10 +82,14 @@ internal sealed class DatabaseRepair(
             return true;
         }
 
-        // A leader in quarantine can send no snapshot, so a voter may stay behind for good, without the newest data.
-        var soundVoters = peers.Count(one =>
-            core.Cluster.Configuration.Voters.Contains(one.Member.Id) && !_behind.Contains(one.Member.Id));
-        var advice = RepairText.Advice(obstacle, core, soundVoters, hasLeader: hasLog);
+        if (obstacle == RepairObstacle.Peers && _isSourceBusy)
+        {
+            return false;
+        }
+
+        // Only a sound leader shows that a sound member has the newest data. One in quarantine can send no snapshot.
+        var sound = peers.ConvertAll(static one => one.Member.Id);
+        var advice = RepairText.Advice(obstacle, core, hasLog && sound.Contains(core.Status.Leader) ? sound : []);
         if ((obstacle, advice) != _logged && !core.State.IsStopping)
         {
             (core.Damage.Obstacle, _logged) = (obstacle, (obstacle, advice));
@@ -107,14 +109,13 @@ internal sealed class DatabaseRepair(
         // A source without a witness must have confirmed data.
         var sources = peers is [{ IsConfirmed: false }] ? [] : peers.ConvertAll(static one => one.Member);
         var result = (Obstacle: RepairObstacle.Peers, Detail: "");
-        housekeeper.Snapshots.IsHeld = true;
+        (housekeeper.Snapshots.IsHeld, _isSourceBusy) = (true, false);
         try
         {
             // Another source after each failure.
             for (var i = 0; i < sources.Count && result.Obstacle == RepairObstacle.Peers; i++)
             {
-                var source = sources[(i + _transfers.Count) % sources.Count];
-                result = await FetchAsync(source, [.. sources.Where(one => one != source)]) ?? result;
+                result = await FetchAsync(sources[(i + _transfers.Count) % sources.Count], peers) ?? result;
             }
         }
         finally
@@ -132,10 +133,10 @@ internal sealed class DatabaseRepair(
 
     // Null if the source offers nothing.
     private async Task<(RepairObstacle Obstacle, string Detail)?> FetchAsync(
-        ClusterMember source, List<ClusterMember> others)
+        ClusterMember source, List<(ClusterMember Member, bool IsConfirmed)> peers)
     {
         var (options, applied) = (core.Options, core.Waiters.Applied);
-        (DatabaseOffer Offer, FetchedDatabase File, Task<uint?[]> Opinions)? fetch = null;
+        (DatabaseOffer Offer, FetchedDatabase File, Task<(uint?, bool)[]> Opinions)? fetch = null;
         (RepairObstacle, string)? refusal = null;
         try
         {
@@ -143,7 +144,8 @@ internal sealed class DatabaseRepair(
                 () => (options.Disk.FreeBytes(core.Layout.Snapshots), options.Disk.FreeBytes(core.Layout.Wal)));
             foreach (var url in options.PeerClient is null ? [] : source.PeerUrls.TakeWhile(_ => fetch is null))
             {
-                await options.PeerClient!.FetchDatabaseAsync(url, offer => Accept(offer, free)); // Checked above.
+                var client = options.PeerClient!; // Checked above.
+                _isSourceBusy |= await client.FetchDatabaseAsync(url, offer => Accept(offer, free));
             }
 
             return fetch is var (offer, file, opinions) ? await FinishAsync(source, offer, file, opinions) : refusal;
@@ -160,8 +162,6 @@ internal sealed class DatabaseRepair(
 
         IncomingSnapshot? Accept(DatabaseOffer offer, (long Database, long Log) free)
         {
-            _ = offer.Index < applied ? _behind.Add(source.Id) : _behind.Remove(source.Id);
-
             // The log may have a disk of its own.
             var needed = DefragmentRule.RoomBytes(offer.Bytes, options.Wal.SegmentSizeBytes);
             needed = free.Log >= needed ? DefragmentRule.RoomBytes(offer.Bytes, segmentBytes: 0) : needed;
@@ -176,9 +176,7 @@ internal sealed class DatabaseRepair(
 
             // At once, because a compaction during the transfer would end the chance to compare.
             var like = new KeyValueHash(0, offer.CompactRevision, offer.Revision);
-            var opinions = others.Count > 0
-                ? Task.WhenAll(others.Select(peer => OpinionAsync(peer, like)))
-                : Task.WhenAll(OwnOpinionAsync(source, like));
+            var opinions = _witnesses.AskAsync(source, peers, like);
             fetch = (offer, new FetchedDatabase(options.Disk, core.Layout, offer), opinions);
             core.Log(
                 RaftLogLevel.Information, "fetching a database", ("from", source.Id), ("bytes", offer.Bytes));
@@ -187,7 +185,7 @@ internal sealed class DatabaseRepair(
     }
 
     private async Task<(RepairObstacle Obstacle, string Detail)> FinishAsync(
-        ClusterMember source, DatabaseOffer offer, FetchedDatabase file, Task<uint?[]> opinions)
+        ClusterMember source, DatabaseOffer offer, FetchedDatabase file, Task<(uint?, bool)[]> opinions)
     {
         if (file.DiskFailure is { } failure)
         {
@@ -195,13 +193,13 @@ internal sealed class DatabaseRepair(
         }
 
         await _disk.RunAsync(() => Run(file.Complete));
-        if (file.Hash is not { } hash || !(await opinions).Contains(hash.Hash))
+        if (file.Hash is not { } hash || !RepairWitnesses.Accept(hash.Hash, await opinions))
         {
             return (RepairObstacle.Peers, $"no other member confirms the database of member {source.Id}");
         }
 
         // The log must have every entry that the database has, or the next start would take it for damaged.
-        if (await intake.ReadIndexAsync() != Refusal.None || core.Waiters.Applied < offer.Index)
+        if (!await HasLogAsync() || core.Waiters.Applied < offer.Index)
         {
             return (RepairObstacle.Log, $"the log has not reached entry {offer.Index}");
         }
@@ -210,23 +208,9 @@ internal sealed class DatabaseRepair(
         return (RepairObstacle.None, "");
     }
 
-    private async Task<uint?> OpinionAsync(ClusterMember peer, KeyValueHash like)
-    {
-        var answer = await _hashes.AtRevisionAsync(peer, like);
-        for (var attempts = 1; answer.MayComeLater && attempts < OpinionAttemptsMax; attempts++)
-        {
-            await Task.Delay(attempts * core.Options.TickInterval, core.Options.Time);
-            answer = await _hashes.AtRevisionAsync(peer, like);
-        }
-
-        return answer.Hash;
-    }
-
-    // Its hash shows that the file has arrived unchanged. A snapshot may have replaced its confirmed data meanwhile.
-    private async Task<uint?> OwnOpinionAsync(ClusterMember source, KeyValueHash like) =>
-        await OpinionAsync(source, like) is { } hash && await programs.StandingAsync(source) is { IsConfirmed: true }
-            ? hash
-            : null;
+    // A leader has all committed entries, even if it cannot commit another before it is repaired.
+    private async Task<bool> HasLogAsync() =>
+        await intake.ReadIndexAsync() == Refusal.None || core.Status.Leader == core.Id;
 
     private static bool Run(Action work)
     {

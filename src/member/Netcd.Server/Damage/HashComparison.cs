@@ -139,6 +139,10 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
         {
             var confirms = own.Revision >= _unconfirmed.Revision;
             var verdict = await VoteAsync(backend, own, _peers.OfCompactionAsync, confirms);
+
+            // A compaction hashes records without checking them, so several members can agree on the same damage. A
+            // new hash is checked against the seal.
+            verdict = verdict == Verdict.Outvoted ? await CompareNewestAsync(hashed: null) : verdict;
             _compaction.Attempts = verdict == Verdict.Open ? _compaction.Attempts + 1 : CompactionAttemptsMax;
         }
 
@@ -155,9 +159,15 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
         hashed?.Invoke();
 
         // As in etcd, the stored hash of a compaction at revision 0 hides the newest one.
-        return own is { Status: StoreStatus.Ok, Hash.Revision: > 0 }
+        var verdict = own is { Status: StoreStatus.Ok, Hash.Revision: > 0 }
             ? await VoteAsync(backend, own.Hash, _peers.AtRevisionAsync, confirms: true, own.IsAmbiguous)
             : Verdict.Unknown;
+        if (verdict == Verdict.Outvoted)
+        {
+            core.Damage.Report(new CorruptionException("bucket key", $"{DamageMark.OutvotedText} {own.Hash.Revision}"));
+        }
+
+        return verdict;
     }
 
     private async Task<Verdict> VoteAsync(
@@ -200,7 +210,6 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
 
         if (count.IsOutvoted)
         {
-            core.Damage.Report(new CorruptionException("bucket key", $"{DamageMark.OutvotedText} {revision}"));
             return Verdict.Outvoted;
         }
 

@@ -74,9 +74,10 @@ internal sealed class QuarantineStart(
                 return restart(null);
             }
         }
-        catch (Exception problem) when (!damage.State.ToleratesDamage
+        catch (Exception problem) when (!damage.State.ToleratesDamage && snapshots.ReadFailure is null
             && (problem is MemberStartException { NeedsDatabase: true } || DamageKeeper.CauseOf(problem) is not null))
         {
+            // Not if a snapshot file was unreadable: sound files then do not fit together either.
             finding = problem;
         }
 

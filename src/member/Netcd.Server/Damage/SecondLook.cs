@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Scheduling;
 using Netcd.Server.Shared;
+using Netcd.Store.Checkpoints;
 using Netcd.Store.Checksums;
 using Netcd.Wal;
 
@@ -17,28 +18,38 @@ internal sealed class SecondLook(MemberCore core, WriteAheadLog log, IWorkLane d
 
     private (int Count, long At) _looks = (0, core.Options.Time.GetTimestamp());
 
+    // After a later snapshot, the log lacks the entries that follow the database.
+    private bool _isOvertaken;
+
     /// <summary>Returns whether the quarantine has ended, so that the member must be opened again.</summary>
     internal async Task<bool> TryAsync()
     {
         var time = core.Options.Time;
         var pause = core.Options.ElectionTimeout * (2 << Math.Min(_looks.Count, DoublingsMax));
-        if (!core.Damage.Mark.ShowsInChecksums || time.GetElapsedTime(_looks.At) < pause)
+        if (_isOvertaken || !core.Damage.Mark.ShowsInChecksums || time.GetElapsedTime(_looks.At) < pause)
         {
             return false;
         }
 
-        var isLifted = await disk.RunAsync(() => IsSound() && core.Damage.LiftQuarantine());
+        var isLifted = await disk.RunAsync(() => IsSound() && Lift());
         _looks = (_looks.Count + 1, time.GetTimestamp());
         return isLifted;
+    }
+
+    // A wrong index from a checkpoint may have caused the finding.
+    private bool Lift()
+    {
+        new CheckpointOptions { Disk = core.Options.Disk, Directory = core.Layout.Member }.DeleteAll();
+        return core.Damage.LiftQuarantine();
     }
 
     private bool IsSound()
     {
         try
         {
-            // After a later snapshot, the log lacks the entries that follow the database.
-            return SealedFile.Check(core.Options.Disk, core.Layout.Database, () => core.State.IsStopping)
-                >= log.LastSnapshot;
+            var applied = SealedFile.Check(core.Options.Disk, core.Layout.Database, () => core.State.IsStopping);
+            _isOvertaken = applied < log.LastSnapshot;
+            return applied >= log.LastSnapshot;
         }
         catch (Exception problem) when (problem is CorruptionException or IOException or UnauthorizedAccessException)
         {

@@ -58,5 +58,7 @@ public interface IPeerClient
     /// POST /members/database: writes an image of the member's database to the file that <paramref name="accept"/>
     /// returns, if there is an offer and it returns one. The file stays open, and may be incomplete.
     /// </summary>
-    Task FetchDatabaseAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept) => Task.CompletedTask;
+    /// <returns>Whether the member is busy with another transfer, and has made no offer for that reason.</returns>
+    Task<bool> FetchDatabaseAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept) =>
+        Task.FromResult(false);
 }

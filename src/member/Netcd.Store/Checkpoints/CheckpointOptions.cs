@@ -30,5 +30,8 @@ public sealed record CheckpointOptions
 
     public ICheckpointLog? Log { get; init; }
 
+    /// <summary>Deletes the checkpoints of a database that is not open, so that its next start scans it.</summary>
+    public void DeleteAll() => new CheckpointCleaner(this).DeleteAll();
+
     internal bool IsFor(Backend backend) => DatabaseBytesMin >= 0 && backend.SizeBytes >= DatabaseBytesMin;
 }

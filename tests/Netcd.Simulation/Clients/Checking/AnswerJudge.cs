@@ -106,7 +106,8 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
             world.Tally.Add("calls that met an outage");
 
             // As in etcd, nobody answers a write whose entry reaches its member inside a snapshot.
-            if (!IsExcused(call) && !(call.Link.Run.SnapshotAt >= call.SentAt) && !(status == ModelErrors.ApplierBehind && WasOverloaded(call)))
+            if (!IsExcused(call) && !(call.Link.Run.SnapshotAt >= call.SentAt) && !(status == ModelErrors.ApplierBehind && WasOverloaded(call))
+                && !world.DatabaseDamages.IsStranded(call.Link.Run))
             {
                 Fail("progress", call, $"\"{status.Message}\" without a fault");
             }
