@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Bbolt.Pages;
 using Netcd.Bbolt.Reading;
 using Netcd.Bbolt.Walking;
@@ -40,7 +41,7 @@ public sealed class BboltReadTransaction : IDisposable
     internal PageSource Source { get; }
 
     /// <summary>Finds a top-level bucket; false if none has this name.</summary>
-    /// <exception cref="Netcd.Base.CorruptionException">A page on the way is damaged.</exception>
+    /// <exception cref="CorruptionException">A page on the way is damaged.</exception>
     public bool TryGetBucket(ReadOnlySpan<byte> name, out BboltBucket bucket)
     {
         var page = TreeSearch.Leaf(Source, RootBucket, name);
@@ -55,6 +56,11 @@ public sealed class BboltReadTransaction : IDisposable
         bucket = new BboltBucket(Source, BucketHeader.Read(page.Value(index), location, Source.Path, page.Id));
         return true;
     }
+
+    /// <summary>Finds a top-level bucket that must exist, such as one of <see cref="BucketNames"/>.</summary>
+    /// <exception cref="CorruptionException">It is missing, or damage to a name misleads the search.</exception>
+    public BboltBucket Bucket(ReadOnlySpan<byte> name) =>
+        TryGetBucket(name, out var bucket) ? bucket : throw new CorruptionException(Source.Path, "a bucket is missing");
 
     /// <summary>Names of the top-level buckets, ascending.</summary>
     public IReadOnlyList<byte[]> BucketNames()

@@ -7,7 +7,7 @@ namespace Netcd.Simulation.Checks;
 /// <summary>Checks that members defragment by themselves when the rule says so, and only then. It also makes their disks short of room.</summary>
 internal sealed class DefragmentChecks(World world, Prng prng)
 {
-    private const long AmpleBytes = 1L << 40;
+    public const long AmpleBytes = 1L << 40;
 
     private readonly DefragmentRule? _rule = world.Setup.Options.AutoDefragment;
     private readonly Dictionary<MemberRun, Seen> _seen = [];

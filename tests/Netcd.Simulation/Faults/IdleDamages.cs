@@ -227,9 +227,10 @@ internal sealed class IdleDamages(World world, Prng prng)
         WithDamagedLog = run.Machine;
         run.Machine.Spoil(path, At, prng.Percent(30) ? [] : [(byte)(bytes[At] ^ (1 << prng.Next(8)))], what, isCached: true);
 
-        // A write to its block mends a segment too.
-        await UntilAsync($"the end of {path}", () => run.Member.Damage.Mark.Log is null && (path.EndsWith(".wal", StringComparison.Ordinal)
-            ? !run.Disk.FileExists(path) || run.Disk.MediumHas(path, At, bytes[At])
-            : Recovery.NewestSnapshotOn(run.Disk) > newest || run.Disk.MediumHas(path, At, bytes[At])));
+        // A write to its block mends a segment too. A stop from the time of the faults may still lead to another process.
+        await UntilAsync($"the end of {path}", () => run.Machine.Run is { IsOpen: true, Member.Damage.Mark.Log: null, Disk: var disk }
+            && (path.EndsWith(".wal", StringComparison.Ordinal)
+                ? !disk.FileExists(path) || disk.MediumHas(path, At, bytes[At])
+                : Recovery.NewestSnapshotOn(disk) > newest || disk.MediumHas(path, At, bytes[At])));
     }
 }

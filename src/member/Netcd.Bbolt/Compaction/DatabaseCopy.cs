@@ -42,7 +42,7 @@ public static class DatabaseCopy
             var committedBytes = 0L;
             foreach (var name in source.BucketNames())
             {
-                Invariant.Check(source.TryGetBucket(name, out var from), $"a listed bucket is missing");
+                var from = source.Bucket(name);
                 RequireLength(source, name, "the name of a bucket");
                 var to = CreateBucket(transaction, name);
                 var cursor = from.Cursor();

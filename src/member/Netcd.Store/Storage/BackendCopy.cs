@@ -113,8 +113,7 @@ internal sealed class BackendCopy(BboltDatabase target)
 
     private void AppendRecords(BackendPages source, byte[] name)
     {
-        Invariant.Check(source.Transaction.TryGetBucket(name, out var from));
-        var cursor = from.Cursor();
+        var cursor = source.Transaction.Bucket(name).Cursor();
         var found = _next.Length == 0 ? cursor.First() : cursor.Seek(_next);
         CheckOrder(!_isNextKnown || (found && cursor.Key.SequenceEqual(_next)));
         var id = Buckets.IdOf(name);

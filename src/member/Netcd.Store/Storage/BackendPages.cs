@@ -103,8 +103,7 @@ internal sealed class BackendPages
         {
             crc = Crc32C.Update(crc, name);
             var meta = name.AsSpan().SequenceEqual(Buckets.NameOf(BucketId.Meta));
-            Invariant.Check(_transaction.TryGetBucket(name, out var bucket));
-            var cursor = bucket.Cursor();
+            var cursor = _transaction.Bucket(name).Cursor();
             for (var found = cursor.First(); found; found = cursor.Next())
             {
                 if (meta && IsIgnored(cursor.Key))

@@ -84,27 +84,17 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
     /// Reads the stream from an offset. Returns the number of bytes, which fill the span unless the stream ends.
     /// </summary>
     /// <exception cref="ReaderEndedException">The space that the image held was needed.</exception>
+    /// <exception cref="CorruptionException">The disk cannot read it. That has been reported.</exception>
     public int Read(long offset, Span<byte> destination)
     {
-        lock (_lock)
+        try
         {
-            ObjectDisposedException.ThrowIf(_isDisposed, this);
-            var count = (int)Math.Min(destination.Length, LengthBytes - offset);
-            if (_view is { } view)
-            {
-                count = view.Pages.Transaction.CopyImage(offset, destination);
-            }
-            else if (_copy is not null)
-            {
-                _copy.Read(offset - _copyOffset, destination[..count]);
-            }
-            else if (count > 0)
-            {
-                throw new ReaderEndedException();
-            }
-
-            Volatile.Write(ref _position, offset + count);
-            return count;
+            return Copy(offset, destination);
+        }
+        catch (CorruptionException damage)
+        {
+            _sink?.Report(damage);
+            throw;
         }
     }
 
@@ -201,6 +191,30 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
 
     /// <inheritdoc/>
     void ISlowReader.LetGo() => LetGo(static () => { });
+
+    private int Copy(long offset, Span<byte> destination)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            var count = (int)Math.Min(destination.Length, LengthBytes - offset);
+            if (_view is { } view)
+            {
+                count = view.Pages.Transaction.CopyImage(offset, destination);
+            }
+            else if (_copy is not null)
+            {
+                _copy.Read(offset - _copyOffset, destination[..count]);
+            }
+            else if (count > 0)
+            {
+                throw new ReaderEndedException();
+            }
+
+            Volatile.Write(ref _position, offset + count);
+            return count;
+        }
+    }
 
     // Returns whether more is to check.
     private bool CheckPiece()

@@ -36,7 +36,7 @@ public static class BackupStatusReader
         var keys = 0L;
         foreach (var name in transaction.BucketNames())
         {
-            Invariant.Check(transaction.TryGetBucket(name, out var bucket));
+            var bucket = transaction.Bucket(name);
             crc = Crc32C.Update(crc, name);
             var isKeys = name.AsSpan().SequenceEqual(Buckets.NameOf(BucketId.Key));
             var cursor = bucket.Cursor();

@@ -27,7 +27,7 @@ internal sealed class HistoryHashes(
         var hashes = proofs.Select(static _ => Crc32C.Update(0, Buckets.NameOf(BucketId.Key))).ToArray();
         var hasKeys = new bool[proofs.Count];
         using var transaction = database.BeginRead();
-        Invariant.Check(transaction.TryGetBucket(Buckets.NameOf(BucketId.Key), out var keys));
+        var keys = transaction.Bucket(Buckets.NameOf(BucketId.Key));
         var (index, done, unreleased) = (0, 0L, 0L);
         var cursor = keys.Cursor();
         for (var isMore = cursor.First(); isMore; isMore = cursor.NextInScan(), index++)

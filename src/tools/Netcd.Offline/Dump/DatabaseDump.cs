@@ -64,7 +64,7 @@ public sealed class DatabaseDump(OfflineTools tools, DatabaseDumpOptions options
 
         try
         {
-            Invariant.Check(transaction.TryGetBucket(name, out var bucket));
+            var bucket = transaction.Bucket(name);
             if (shown == KeyBucket)
             {
                 ShowKeys(bucket);

@@ -58,7 +58,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     /// <summary>Whether faults, or the operators' own work, explain that a call was not served.</summary>
     public bool IsExcused(ClientCall call) => _disturbances > 0 || call.SentAt < _disturbedAt + Aftermath
         || (world.HasHadFault && (world.CalmAt is not { } calm || call.SentAt < calm + Aftermath))
-        || model.Now.Members.Removed.Contains(call.Link.Id) || HasLackedVoter(call);
+        || model.Now.Members.Removed.Contains(call.Link.Id) || HasLackedVoter(call) || world.DatabaseDamages.IsStranded(call.Link.Run);
 
     public void Count(ClientCall call)
     {
@@ -106,8 +106,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
             world.Tally.Add("calls that met an outage");
 
             // As in etcd, nobody answers a write whose entry reaches its member inside a snapshot.
-            if (!IsExcused(call) && !(call.Link.Run.SnapshotAt >= call.SentAt) && !(status == ModelErrors.ApplierBehind && WasOverloaded(call))
-                && !world.DatabaseDamages.IsStranded(call.Link.Run))
+            if (!IsExcused(call) && !(call.Link.Run.SnapshotAt >= call.SentAt) && !(status == ModelErrors.ApplierBehind && WasOverloaded(call)))
             {
                 Fail("progress", call, $"\"{status.Message}\" without a fault");
             }
@@ -123,7 +122,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
         else if (status.Message.EndsWith("was read too slowly, so its space was reclaimed", StringComparison.Ordinal))
         {
             // See docs/reference/limits.md: there was no room for a copy.
-            Justify(call, status, IsQuotaSmall || HasDiskFaults);
+            Justify(call, status, IsQuotaSmall || HasDiskFaults || call.Link.Run.Disk.FreeSpaceBytes < Checks.DefragmentChecks.AmpleBytes);
         }
         else if (status.Message.StartsWith("netcd: a snapshot has ended the token", StringComparison.Ordinal))
         {

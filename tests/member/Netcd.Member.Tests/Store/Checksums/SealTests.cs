@@ -113,6 +113,20 @@ public sealed class SealTests
         Assert.Equal("a bucket is missing", Assert.Throws<CorruptionException>(() => TestStore.Open(disk)).Problem);
     }
 
+    [Fact]
+    public void A_bucket_that_is_listed_but_out_of_order_is_damage()
+    {
+        // Found by the simulator with seed 109304866.
+        using var store = Filled();
+        var content = TestStore.Text(Content(store));
+        for (var at = 0; (at = content.IndexOf("alarm", at, StringComparison.Ordinal)) >= 0; at++)
+        {
+            ((SimDisk)store.Disk).Damage(TestStore.FilePath, at, "zlarm"u8);
+        }
+
+        Assert.Throws<CorruptionException>(() => store.Store.HashBackend());
+    }
+
     private static void CheckImage(TestStore store)
     {
         using var image = store.Store.OpenImage(mayEnd: true);
