@@ -35,7 +35,13 @@ internal sealed class SnapshotRequests(MemberCore core, MvccStore store)
         core.CheckApplier();
         var database = store.OpenImage(mayEnd: false);
         var index = snapshot.Metadata.Index;
-        Invariant.Check(database.ConsistentIndex == index, $"snapshot {index} of entry {database.ConsistentIndex}");
+        if (database.ConsistentIndex != index)
+        {
+            // The commit has just written that index, so the disk has lost or changed its page.
+            database.Dispose();
+            throw new CorruptionException("bucket meta", $"has entry {database.ConsistentIndex} instead of {index}");
+        }
+
         _waiting.Return(0);
         core.Log(
             RaftLogLevel.Information,
