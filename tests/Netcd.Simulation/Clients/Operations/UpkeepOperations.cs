@@ -188,7 +188,7 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
 
         using var file = disk.Open(path, DiskOpenMode.Read);
         var contents = new byte[file.Length];
-        return contents.AsSpan(0, file.Read(0, contents)).IndexOf(text.Span) >= 0 ? [path] : [];
+        return contents.AsSpan(0, BadSector.ReadAround(file, 0, contents)).IndexOf(text.Span) >= 0 ? [path] : [];
     }
 
     // Defragmentations are dear, so they are few, and spread over the run. Some are kept for clients that rush.
