@@ -62,7 +62,7 @@ internal sealed class HandOverChecks(World world)
     }
 
     // Whether the raft loop gets its ticks in time.
-    private static bool CanAct(MemberRun run) => !run.Member.RaftLoop.Stall.IsWriting
+    private static bool CanAct(MemberRun run) => !run.Member.RaftLoop.Stall.IsWriting && run.Process.SlowTurnLeft("raft") <= CommitWaitMax
         && run.Process.Pace.Stall <= CommitWaitMax && run.Process.Pace.SlowTurns.GetValueOrDefault("raft") <= CommitWaitMax;
 
     private sealed class Seen

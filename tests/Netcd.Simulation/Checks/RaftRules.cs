@@ -137,7 +137,8 @@ internal sealed class RaftRules(World world)
     }
 
     private bool IsQuorum(IReadOnlyList<MemberId> voters, Func<DurableLog, bool> counts) =>
-        2 * voters.Count(id => _machines.TryGetValue(id, out var machine) && (counts(machine.Log) || (machine.LostLog is { } lost && counts(lost)))) > voters.Count;
+        2 * voters.Count(id => _machines.TryGetValue(id, out var machine) && (counts(machine.Log) || (machine.LostLog is { } lost && counts(lost))
+            || (world.LogDamages.HasWrongLength(machine) && counts(world.LogDamages.LogOf(machine))))) > voters.Count;
 
     private string Describe(IReadOnlyList<MemberId> voters) => string.Join("; ", voters.Select(id =>
         _machines.TryGetValue(id, out var machine) ? $"{machine.Name} has synced {machine.Log}" : $"{id} has never started"));

@@ -43,6 +43,8 @@ internal sealed class LogDamages(World world, Prng prng)
     /// <summary>Whether a machine's log lacks entries, or did so not long ago.</summary>
     public bool HasLostEntries(Machine machine) => machine == _damaged;
 
+    public bool HasWrongLength(Machine machine) => _wrongLengths.ContainsKey(machine);
+
     /// <summary>Reads a machine's synced log as a sound reader must: a damaged length hides no record.</summary>
     public DurableLog LogOf(Machine machine)
     {

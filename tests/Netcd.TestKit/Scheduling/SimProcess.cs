@@ -9,6 +9,7 @@ namespace Netcd.TestKit;
 public sealed class SimProcess : IRuntime
 {
     private readonly List<SimLoop> _waitingForDisk = [];
+    private readonly Dictionary<string, TimeSpan> _slowTurnEnds = new(StringComparer.Ordinal);
 
     /// <param name="scheduler">Runs the events.</param>
     /// <param name="name">Names the process in traces.</param>
@@ -88,7 +89,19 @@ public sealed class SimProcess : IRuntime
         return true;
     }
 
-    internal TimeSpan TurnDelay(string name) => Pace.Draw(Scheduler.Prng, Pace.TurnOf(name));
+    /// <summary>What is left of a loop's last slow turn. That outlasts the pace under which it began.</summary>
+    public TimeSpan SlowTurnLeft(string name) => _slowTurnEnds.GetValueOrDefault(name) - Scheduler.Now;
+
+    internal TimeSpan TurnDelay(string name)
+    {
+        var delay = Pace.Draw(Scheduler.Prng, Pace.TurnOf(name));
+        if (Pace.SlowTurns.ContainsKey(name))
+        {
+            _slowTurnEnds[name] = Scheduler.Now + delay;
+        }
+
+        return delay;
+    }
 
     internal TimeSpan DiskDelay() => Pace.Draw(Scheduler.Prng, Pace.Disk);
 
