@@ -3,7 +3,7 @@ using Netcd.Server.Tests.Cluster;
 
 namespace Netcd.Server.Tests.Damage;
 
-public sealed class DamagedSnapshotTests
+public sealed class LeaderImageDamageTests
 {
     [Fact]
     public void A_leader_that_cannot_read_its_snapshot_gives_the_lead_to_one_that_can()
