@@ -6,6 +6,7 @@ using Netcd.Simulation.Checks;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
 using Netcd.Store.Storage;
+using Netcd.Wal;
 using static Netcd.Simulation.Faults.DatabaseFiles;
 
 namespace Netcd.Simulation.Faults;
@@ -165,7 +166,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         var hasVoters = world.Cluster.Members.Count(one => !one.IsLearner && !world.Cluster.IsRemoved(one.Id)) >= 2
             && (machine.Run is { IsOpen: true } run ? VotersOf(run) >= 2 : !world.ChangesMembers);
         if (world.HealedAt is not null || bytes.Length == 0 || !hasVoters || IsSuspect(machine) || machine.IsRemoved || !IsSealed(machine)
-            || !world.LogDamages.AreLogsWhole() || !machine.Disk.CrashKeepNothing().DirectoryExists(Layout.Wal))
+            || !world.LogDamages.AreLogsWhole() || !WriteAheadLog.Exists(machine.Disk.CrashKeepNothing(), Layout.Wal))
         {
             return;
         }
