@@ -449,13 +449,12 @@ internal sealed partial class RaftCore
     private void HandleHeartbeatResponse(Message message, Progress progress)
     {
         progress.RecentActive = true;
-        progress.IsFlowPaused = false;
 
-        // If the window is full, this sends an empty append: if everything in the window was lost, its rejection
-        // restarts the flow. In state Probe, it lets a follower that lacks nothing return to Replicate.
-        if (progress.Match < Log.LastIndex || progress.State == ProgressState.Probe)
+        // Each round of reads sends heartbeats too, so there can be thousands of answers in one tick.
+        if (progress.ResumedAt != _ticks && (progress.Match < Log.LastIndex || progress.State == ProgressState.Probe))
         {
-            TrySendAppend(message.From, progress, sendIfEmpty: true);
+            progress.ResumedAt = _ticks;
+            Resume(message.From, progress);
         }
 
         if (_options.ReadOnlyOption == ReadOnlyOption.Safe && !message.Context.IsEmpty)
@@ -463,6 +462,17 @@ internal sealed partial class RaftCore
             _reads.Acknowledge(message.From, message.Context.Span);
             AnswerConfirmedReads();
         }
+    }
+
+    // Appends that a member has not answered may be lost, or wait for its disk. So their entries are not sent again:
+    // the answer to an append without entries shows which it is. If the window is full, its rejection restarts the
+    // flow. In state Probe, its acknowledgement does.
+    private void Resume(MemberId id, Progress progress)
+    {
+        var isRepeat = progress is { State: ProgressState.Probe, IsFlowPaused: true };
+        progress.IsFlowPaused = false;
+        TrySendAppend(id, progress, sendIfEmpty: true, isRepeat);
+        progress.IsFlowPaused |= isRepeat && progress.State == ProgressState.Probe;
     }
 
     private void HandleTransfer(MemberId target, Progress progress)
@@ -653,7 +663,7 @@ internal sealed partial class RaftCore
     /// Sends entries that the member lacks, as far as message size and window allow, or a snapshot if they are
     /// compacted. Without entries, the message only has the commit index. False if nothing was sent.
     /// </summary>
-    private bool TrySendAppend(MemberId to, Progress progress, bool sendIfEmpty)
+    private bool TrySendAppend(MemberId to, Progress progress, bool sendIfEmpty, bool isRepeat = false)
     {
         if (progress.IsPaused)
         {
@@ -666,10 +676,12 @@ internal sealed partial class RaftCore
             return TrySendSnapshot(to, progress);
         }
 
+        // An acknowledgement of index zero says nothing, so a repeat at the start of the log has one entry.
         var entries = ReadOnlyMemory<Entry>.Empty;
-        if (progress.State != ProgressState.Replicate || !progress.Inflights.IsFull)
+        var isFull = progress.State == ProgressState.Replicate && progress.Inflights.IsFull;
+        if (isRepeat ? previous == LogIndex.Zero : !isFull)
         {
-            var read = Log.TryEntries(progress.Next, _options.MessageSizeBytesMax, out entries);
+            var read = Log.TryEntries(progress.Next, isRepeat ? 1 : _options.MessageSizeBytesMax, out entries);
             if (!read && sendIfEmpty)
             {
                 return TrySendSnapshot(to, progress);

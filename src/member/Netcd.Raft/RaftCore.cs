@@ -129,6 +129,9 @@ internal sealed partial class RaftCore
     /// </summary>
     public List<Message> MessagesAfterAppend { get; private set; } = [];
 
+    /// <summary>Whether answers to heartbeats are among <see cref="MessagesAfterAppend"/>.</summary>
+    public bool DefersHeartbeats { get; set; }
+
     public List<ReadState> ReadStates { get; private set; } = [];
 
     public SoftState SoftState => new(Leader, Role);
@@ -459,7 +462,7 @@ internal sealed partial class RaftCore
     private void Send(Message message)
     {
         var isPromise = message.Type is MessageType.AppResp or MessageType.VoteResp or MessageType.PreVoteResp;
-        if (isPromise)
+        if (isPromise || (DefersHeartbeats && message.Type == MessageType.HeartbeatResp))
         {
             MessagesAfterAppend.Add(message);
             return;

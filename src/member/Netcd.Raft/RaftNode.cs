@@ -37,6 +37,9 @@ public sealed class RaftNode
     private ulong _completedAppendId;
     private ulong _completedApplyId;
 
+    // Where the last entries from a leader began, and the append that answers them.
+    private ((Term, LogIndex) Position, ulong AnswerId) _received;
+
     /// <summary>Starts or restarts a member from the content of its storage.</summary>
     /// <param name="options">Settings; contradictory ones cause an <see cref="ArgumentException"/>.</param>
     /// <param name="storage">The durable log, read on this node's loop only.</param>
@@ -118,6 +121,11 @@ public sealed class RaftNode
         if (check != StepResult.Accepted)
         {
             return check;
+        }
+
+        if (message is { Type: MessageType.App, Entries.IsEmpty: false } && message.Term >= Term)
+        {
+            NoteEntries((message.Term, message.Index));
         }
 
         return MessageTypes.IsResponse(message.Type) && !_core.Tracker.Progress.Contains(message.From)
@@ -286,6 +294,7 @@ public sealed class RaftNode
     {
         Invariant.Check(id > _completedAppendId && id <= _lastAppendId, $"append {id} of {_lastAppendId} completed");
         _completedAppendId = id;
+        _core.DefersHeartbeats &= id < _received.AnswerId;
         while (_appends.TryPeek(out var append) && append.Id <= id)
         {
             _appends.Dequeue();
@@ -356,6 +365,14 @@ public sealed class RaftNode
         {
             _core.SnapshotStored(append.Snapshot.Metadata.Index);
         }
+    }
+
+    // A leader that runs etcd repeats its probe, with all entries, for each answer to a heartbeat. After the first
+    // repeat, those answers wait for the disk as well, as they always do in etcd.
+    private void NoteEntries((Term, LogIndex) position)
+    {
+        _core.DefersHeartbeats = position == _received.Position && _completedAppendId < _received.AnswerId;
+        _received = _core.DefersHeartbeats ? _received : (position, _lastAppendId + 1);
     }
 
     private StepResult ProposeConfChange(EntryType type, byte[] data, ReadOnlyMemory<byte> context)

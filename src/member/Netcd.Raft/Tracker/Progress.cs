@@ -32,10 +32,13 @@ internal sealed class Progress(Inflights inflights)
     public bool RecentActive { get; set; }
 
     /// <summary>
-    /// Whether appends wait until an append or a heartbeat is answered: in state Probe because one was sent, in state
-    /// Replicate because the window is full.
+    /// Whether entries wait until an append is answered: in state Probe because one was sent, in state Replicate
+    /// because the window is full.
     /// </summary>
     public bool IsFlowPaused { get; set; }
+
+    /// <summary>The last tick in which the answer to a heartbeat caused an append.</summary>
+    public ulong ResumedAt { get; set; }
 
     public bool IsLearner { get; set; }
 
@@ -175,6 +178,7 @@ internal sealed class Progress(Inflights inflights)
     private void ResetState(ProgressState state)
     {
         IsFlowPaused = false;
+        ResumedAt = 0;
         PendingSnapshot = LogIndex.Zero;
         State = state;
         Inflights.Reset();
