@@ -43,6 +43,7 @@ public sealed class Member : IMember, IDisposable
     private readonly BootResult _boot;
     private readonly RequestIntake _intake;
     private readonly LeaseService _leases;
+    private readonly LeasePrimacy _primacy;
     private readonly StrictMembers _strictMembers;
     private readonly Leaving _leaving;
     private readonly PeerRoster? _roster;
@@ -76,14 +77,14 @@ public sealed class Member : IMember, IDisposable
 
         var cluster = new ClusterHost(_core, _intake, store.HashKeyValuesAsync, store.ComparableHashes);
         var leaders = new LeaderLookup(cluster, options.Time, options.ElectionTimeout, options.RequestTimeout);
-        var primacy = new LeasePrimacy(_core, Lessor);
+        _primacy = new LeasePrimacy(_core, Lessor);
         _housekeeper = new Housekeeper(_core, boot);
         _logReader = new ChoreLoop("log reader", options.Runtime, lifetime.Fail, waitsForDisk: true);
         _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper, Parts);
-        (_state, _applier) = NewApplier(primacy);
+        (_state, _applier) = NewApplier();
         _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
         _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;
-        _raft = NewRaftLoop(new RaftObserver(_core, primacy, leaders, _upkeep, _housekeeper));
+        _raft = NewRaftLoop(new RaftObserver(_core, _primacy, leaders, _upkeep, _housekeeper));
         _core.Raft.Owner = options.Runtime.NewLoop("raft", _raft, lifetime.Fail);
         _expiry = new RequestExpiry(_core, _raft.Stall);
         var proof = new LeadershipProof(cluster, options.Time, options.ElectionTimeout);
@@ -307,8 +308,7 @@ public sealed class Member : IMember, IDisposable
         _housekeeper.Loop.Start();
         _logReader.Start();
         _upkeep.Start(_expiry, Defragmenter, () => Store.CurrentRevision);
-        _ticks = options.Time.CreateTimer(
-            _ => _core.Raft.Post(RaftInput.Tick), null, options.TickInterval, options.TickInterval);
+        _ticks = options.Time.CreateTimer(_ => Tick(), null, options.TickInterval, options.TickInterval);
     }
 
     /// <summary>If there is no leader, starts an election without waiting for the election timeout.</summary>
@@ -426,7 +426,18 @@ public sealed class Member : IMember, IDisposable
         }
     }
 
-    private (StateMachine State, Applier Applier) NewApplier(LeasePrimacy primacy)
+    private void Tick()
+    {
+        // The only voter renews leases without its raft loop, which waits for each sync.
+        if (_core.Status.SoleLeaderTerm != Term.Zero)
+        {
+            _primacy.KeepCounting();
+        }
+
+        _core.Raft.Post(RaftInput.Tick);
+    }
+
+    private (StateMachine State, Applier Applier) NewApplier()
     {
         var options = _core.Options;
         var watch = new SlowApplyMonitor(
@@ -436,7 +447,7 @@ public sealed class Member : IMember, IDisposable
         var unreadable = new UnreadableEntries(
             _housekeeper.Snapshots, _core.Status, _boot.Snapshot, _boot.Storage.LastIndex);
         var effects = new EffectHandler(
-            _core, Store, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, primacy, _roster, _leaving,
+            _core, Store, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, _primacy, _roster, _leaving,
             unreadable, watch);
         var state = new StateMachine(_boot, installer, options.LearnersMax, watch);
         if (options.RequestObserver is not null)

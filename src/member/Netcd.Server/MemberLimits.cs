@@ -56,7 +56,7 @@ internal static class MemberLimits
     /// </summary>
     internal static long UnwrittenBytesMax => Knob.Of(64L * 1024 * 1024, least: 4096);
 
-    /// <summary>It takes none either after so many election timeouts without a finished write.</summary>
+    /// <summary>Reads wait after so many election timeouts without a finished write, or without a commit.</summary>
     internal const int OverdueWriteTimeouts = 3;
 
     /// <summary>A leader stops taking proposals much sooner, so that its heartbeats and reads go on.</summary>

@@ -20,7 +20,7 @@ internal interface ILeaseHost : ILeaderHost
     /// <summary>Confirms with a quorum that the leader known here still leads, and waits for the applier.</summary>
     Task<Refusal> ReadIndexAsync();
 
-    /// <summary>Does the same without waiting for the applier.</summary>
+    /// <summary>Does the same without waiting for the applier, and also while disks stall.</summary>
     Task<Refusal> ConfirmLeaderAsync();
 
     /// <summary>

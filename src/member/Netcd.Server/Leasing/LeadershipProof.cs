@@ -31,21 +31,20 @@ internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSp
     /// Whether the answer is that a lease is missing or has run out. That needs a new confirmation, because a successor
     /// may just have granted or renewed it.
     /// </param>
-    /// <param name="skipsApplier">Whether the confirmation may come before the applier has caught up.</param>
-    internal async ValueTask<Refusal> ProveAsync(Term term, bool isLeaseOver, bool skipsApplier = false)
+    internal async ValueTask<Refusal> ProveAsync(Term term, bool isLeaseOver)
     {
-        var refusal = host.IsSoleLeader || (IsFresh && !isLeaseOver) ? Refusal.None : await AskAsync(skipsApplier);
+        var refusal = host.IsSoleLeader || (IsFresh && !isLeaseOver) ? Refusal.None : await AskAsync(needsDisk: false);
         return refusal == Refusal.None && host.Term != term ? Refusal.NotPrimaryLessor : refusal;
     }
 
-    /// <summary>Waits for work of the raft loop, which may hang, while this member can prove that it leads.</summary>
+    /// <summary>Waits for an entry, for as long as this member can prove that it leads and applies entries.</summary>
     internal async Task<Refusal> WaitAsync(Task work)
     {
         while (true)
         {
             await work.WaitAsync(electionTimeout, time).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            var refusal = work.IsCompleted ? Refusal.None : await AskAsync(skipsApplier: false);
+            var refusal = work.IsCompleted ? Refusal.None : await AskAsync(needsDisk: true);
             if (work.IsCompleted || refusal != Refusal.None)
             {
                 return refusal;
@@ -53,10 +52,10 @@ internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSp
         }
     }
 
-    private async Task<Refusal> AskAsync(bool skipsApplier)
+    private async Task<Refusal> AskAsync(bool needsDisk)
     {
         var asked = time.GetTimestamp();
-        var refusal = await (skipsApplier ? host.ConfirmLeaderAsync() : host.ReadIndexAsync());
+        var refusal = await (needsDisk ? host.ReadIndexAsync() : host.ConfirmLeaderAsync());
         if (refusal != Refusal.None || host.Leader != host.Id)
         {
             return refusal == Refusal.Stopped ? refusal

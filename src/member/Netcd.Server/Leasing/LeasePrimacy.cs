@@ -11,6 +11,13 @@ internal sealed class LeasePrimacy(MemberCore core, Lessor lessor)
     private readonly Lock _gate = new();
     private Term _promoted;
 
+    /// <summary>
+    /// Called in each tick in which this member could answer renewals. If the calls end, so does the time of the
+    /// leases, half an election timeout later: a client that renews in time must not pay for a leader that stood still.
+    /// </summary>
+    internal void KeepCounting() => lessor.Clock.RunFor(
+        TimeSpan.FromTicks(Math.Max(core.Options.ElectionTimeout.Ticks / 2, 2 * core.Options.TickInterval.Ticks)));
+
     /// <summary>Called after the status shows the new leader.</summary>
     internal void Demote()
     {
@@ -40,6 +47,7 @@ internal sealed class LeasePrimacy(MemberCore core, Lessor lessor)
             // heard from a quorum, and another one can be elected at once: ADR 4. The only voter knows that there is
             // no other leader.
             _promoted = term;
+            KeepCounting();
             lessor.Promote(status.SoleLeaderTerm == term ? timeout : 2 * timeout);
             return true;
         }

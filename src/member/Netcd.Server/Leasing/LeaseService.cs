@@ -42,8 +42,7 @@ internal sealed class LeaseService(
             return renewal;
         }
 
-        var isOver = renewal.Refusal == Refusal.LeaseNotFound;
-        var unproven = await proof.ProveAsync(term, isOver, skipsApplier: RenewsFast && !isOver);
+        var unproven = await proof.ProveAsync(term, isLeaseOver: renewal.Refusal == Refusal.LeaseNotFound);
         return unproven == Refusal.None ? renewal : new PeerLeaseRenewal(unproven, 0);
     }
 
@@ -77,13 +76,15 @@ internal sealed class LeaseService(
     /// <summary>Returns a lease's times if this member's lessor is the primary, and can prove it.</summary>
     internal async ValueTask<PeerLeaseTimes> TimesHereAsync(LeaseId lease, bool withKeys)
     {
-        if (!host.IsCaughtUp && await host.WaitAppliedAsync() is not Refusal.None and var late)
+        // Any entry may attach a key.
+        var term = host.Term;
+        if (!host.IsCaughtUp && (withKeys || !Stays(lease))
+            && await host.WaitAppliedAsync() is not Refusal.None and var late)
         {
             return Refused(late);
         }
 
         // Check this first: until a lessor is the primary, it may lack a lease that was granted a moment ago.
-        var term = host.Term;
         if (!lessor.IsPrimary)
         {
             return Refused(Refusal.NotPrimaryLessor);
@@ -109,10 +110,11 @@ internal sealed class LeaseService(
 
     private static bool IsAnswer(PeerLeaseRenewal renewal) => renewal.Refusal is Refusal.None or Refusal.LeaseNotFound;
 
-    // A renewal must not overtake a committed revocation or grant of its lease. The lessor is asked last: otherwise a
+    private bool MayRenewNow(LeaseId lease) => host.IsCaughtUp || (RenewsFast && Stays(lease));
+
+    // An answer must not overtake a committed revocation or grant of its lease. The lessor is asked last: otherwise a
     // revocation could be applied between the checks, and hide the grant that follows it.
-    private bool MayRenewNow(LeaseId lease) =>
-        host.IsCaughtUp || (RenewsFast && lessor.IsPrimary && !host.MayBeRevoked(lease) && lessor.Contains(lease));
+    private bool Stays(LeaseId lease) => lessor.IsPrimary && !host.MayBeRevoked(lease) && lessor.Contains(lease);
 
     private async ValueTask<PeerLeaseRenewal> WaitAndRenewAsync(LeaseId lease, CancellationToken cancellation)
     {

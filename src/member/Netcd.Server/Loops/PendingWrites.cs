@@ -25,6 +25,9 @@ internal sealed class PendingWrites(LogWriter writer, LogLoop loop, TimeProvider
     private LogIndex _commit;
     private LogIndex _lastChange;
 
+    // That commit index at the last tick, since when it has stood although entries wait, and whether that is too long.
+    private (LogIndex Index, long Since, bool IsOverdue) _commitWait;
+
     /// <summary>Whether the log loop has work, as far as the raft loop knows.</summary>
     internal bool IsBusy => _posted.Count > 0;
 
@@ -59,10 +62,19 @@ internal sealed class PendingWrites(LogWriter writer, LogLoop loop, TimeProvider
     internal LogLoop Loop => loop;
 
     /// <summary>Takes the state of the log at the start. Any of its uncommitted entries may be a change.</summary>
-    internal void Begin(LogIndex commit, LogIndex last) => (_commit, _lastChange) = (commit, last);
+    internal void Begin(LogIndex commit, LogIndex last) =>
+        (_commit, _lastChange, _commitWait) = (commit, last, (commit, time.GetTimestamp(), false));
 
-    internal void Tick(TimeSpan electionTimeout) =>
-        IsOverdue = IsBusy && time.GetElapsedTime(BusySince) >= MemberLimits.OverdueWriteTimeouts * electionTimeout;
+    internal void Tick(TimeSpan electionTimeout, bool isAllCommitted)
+    {
+        var limit = MemberLimits.OverdueWriteTimeouts * electionTimeout;
+        var since = isAllCommitted || _commit != _commitWait.Index ? time.GetTimestamp() : _commitWait.Since;
+        IsOverdue = IsBusy && time.GetElapsedTime(BusySince) >= limit;
+        _commitWait = (_commit, since, time.GetElapsedTime(since) >= limit);
+    }
+
+    /// <summary>Whether the disks of a quorum have written nothing for too long, although entries wait.</summary>
+    internal bool IsCommitOverdue(LogIndex commit) => _commitWait.IsOverdue && commit == _commitWait.Index;
 
     internal void Add(StorageAppend append)
     {

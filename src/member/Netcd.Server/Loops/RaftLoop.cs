@@ -206,7 +206,7 @@ internal sealed class RaftLoop : ILoop
             _flushAnswers();
         }
 
-        if (_writes.IsBusy && (_writes.HasFresh || _writes.IsFull || _writes.IsOverdue))
+        if (_writes.IsBusy && (_writes.HasFresh || _writes.IsFull))
         {
             _writes.Loop.Note(LogLoop.Interest.StandsStill);
             return BeginWrite(Phase.StandingStill, NextStep.Again);
@@ -247,7 +247,7 @@ internal sealed class RaftLoop : ILoop
         {
             // Usually a write ends before another member has the entries, and that member's message wakes this loop.
             var (_, matched) = _node.FurthestVoter();
-            var isAwaited = _pace.IsHolding || !MayGoOn
+            var isAwaited = _pace.IsHolding || !MayGoOn || _writes.IsOverdue
                 || LogIndex.Max(matched, _node.CommitIndex) > _node.DurableIndex;
             _writes.Loop.Note(isAwaited ? LogLoop.Interest.Now : LogLoop.Interest.Later);
         }
@@ -385,7 +385,7 @@ internal sealed class RaftLoop : ILoop
             _handOver.Tick(_writes.IsBusy ? _writes.BusySince : null);
         }
 
-        _writes.Tick(_electionTimeout);
+        _writes.Tick(_electionTimeout, isAllCommitted: _node.CommitIndex == _node.LastIndex);
         Withhold(_status.Erased);
         _retention.Tick(_node, _snapshotIndex, _ticks);
         _reads.Tick();
@@ -405,6 +405,7 @@ internal sealed class RaftLoop : ILoop
         }
 
         _status.HasWaitingProposals = HasWaitingProposals;
+        _reads.SetStalled(_writes.IsOverdue || _writes.IsCommitOverdue(_node.CommitIndex));
         _reads.Ask(_node);
     }
 

@@ -46,6 +46,7 @@ internal sealed class RaftObserver(
     {
         core.CheckRaftLoop();
         NoteTick();
+        primacy.KeepCounting();
         if (_ticksToAdvance > 0)
         {
             AdvanceTicksIfConnected(ticks);

@@ -3,7 +3,7 @@ using Netcd.Server.Loops;
 namespace Netcd.Server.Proposals;
 
 /// <summary>
-/// Holds proposals back while the log loop writes: for a moment, so that they form batches, or until a leader's disk
+/// Holds proposals back while the log loop writes: for a moment, so that they form batches, or until the disk
 /// has caught up. On a fast disk the write ends first, so each write gets one batch. Part of the raft loop.
 /// </summary>
 internal sealed class ProposalPace(PendingWrites writes, TimeProvider time)
@@ -27,7 +27,9 @@ internal sealed class ProposalPace(PendingWrites writes, TimeProvider time)
         }
 
         var now = time.GetTimestamp();
-        _isTimed = !isLeader || writes.Bytes < MemberLimits.UnwrittenProposalBytesMax;
+
+        // A follower whose disk hangs would get writes committed that it cannot answer.
+        _isTimed = isLeader ? writes.Bytes < MemberLimits.UnwrittenProposalBytesMax : !writes.IsOverdue;
         IsHolding = writes.IsBusy && (!_isTimed || now < _nextAt);
         if (!IsHolding)
         {

@@ -32,6 +32,10 @@ internal sealed class LinearizableReads(
     private readonly List<Round> _rounds = [];
     private readonly List<Read> _asked = [];
     private readonly List<Read> _gathering = [];
+
+    // Reads that wait for the end of a stall, oldest first.
+    private readonly List<Read> _held = [];
+    private bool _isStalled;
     private ulong _lastRound;
     private ulong _ticks;
 
@@ -60,7 +64,22 @@ internal sealed class LinearizableReads(
         }
     }
 
-    internal void Add(IReadWaiter waiter) => _gathering.Add(new Read(waiter, _ticks, FirstRound: _lastRound + 1));
+    internal void Add(IReadWaiter waiter) =>
+        (_isStalled && NeedsStore(waiter) ? _held : _gathering).Add(new Read(waiter, _ticks, _lastRound + 1));
+
+    /// <summary>
+    /// While writes stall, new reads wait, and may time out. Health checks are such reads. Requests that only confirm
+    /// the leader go on.
+    /// </summary>
+    internal void SetStalled(bool isStalled)
+    {
+        _isStalled = isStalled;
+        if (!isStalled && _held.Count > 0)
+        {
+            _gathering.InsertRange(0, _held.Select(read => read with { FirstRound = _lastRound + 1 }));
+            _held.Clear();
+        }
+    }
 
     /// <summary>
     /// What the raft loop waits for if it has nothing to do except reads: the number of further reads, and the maximum
@@ -139,7 +158,7 @@ internal sealed class LinearizableReads(
         for (var i = 0; i < count; i++)
         {
             var waiter = _asked[i].Waiter;
-            if (waiter is TaskReadWaiter { WaitsForApplier: false } || !applied.TryAdd(index, waiter))
+            if (!NeedsStore(waiter) || !applied.TryAdd(index, waiter))
             {
                 waiter.Ready();
                 _answered = true;
@@ -178,10 +197,11 @@ internal sealed class LinearizableReads(
     internal void Tick()
     {
         _ticks++;
-        var asked = _asked.Count;
+        var asked = _asked.Count + _held.Count;
         Expire(_asked);
+        Expire(_held);
         Expire(_gathering);
-        if (_asked.Count < asked)
+        if (_asked.Count + _held.Count < asked)
         {
             metrics.ReadIndexesSlow.Increment();
             log?.Log(
@@ -191,6 +211,7 @@ internal sealed class LinearizableReads(
         }
 
         DropAbandoned(_asked);
+        DropAbandoned(_held);
         DropAbandoned(_gathering);
         while (_rounds.Count > 0 && (_asked.Count == 0 || _rounds[0].Number < _asked[0].FirstRound))
         {
@@ -209,14 +230,17 @@ internal sealed class LinearizableReads(
     /// <summary>Refuses all reads at the end.</summary>
     internal void Close()
     {
-        foreach (var (waiter, _, _) in _asked.Concat(_gathering))
+        foreach (var (waiter, _, _) in _asked.Concat(_held).Concat(_gathering))
         {
             waiter.Refused(Refusal.Stopped);
         }
 
         _asked.Clear();
+        _held.Clear();
         _gathering.Clear();
     }
+
+    private static bool NeedsStore(IReadWaiter waiter) => waiter is not TaskReadWaiter { WaitsForApplier: false };
 
     // Added before the round's reads, so that it is notified when they are.
     private void Watch(LogIndex index)

@@ -27,8 +27,6 @@ public sealed partial class Lessor
     private readonly Lock _copying = new();
     private readonly ILeaseStore _store;
     private readonly LessorOptions _options;
-    private readonly TimeProvider _time;
-    private readonly long _origin;
 
     private readonly Dictionary<byte[], Lease> _keys = new(KeyComparer.Instance);
     private readonly LeaseHeap _expiries = new();
@@ -45,9 +43,10 @@ public sealed partial class Lessor
         ArgumentNullException.ThrowIfNull(time);
         _store = store;
         _options = options;
-        _time = time;
-        _origin = time.GetTimestamp();
+        Clock = new LeaseClock(time);
     }
+
+    public LeaseClock Clock { get; }
 
     /// <summary>
     /// Keeps other threads out until <see cref="EndHold"/>, so that no call of this thread has to wait. Returns false
@@ -93,8 +92,7 @@ public sealed partial class Lessor
     /// <summary>TTLs of granted leases.</summary>
     public Histogram TtlSeconds { get; } = new(Histogram.Exponential(1, 2, 24));
 
-    // The lessor's clock. It is monotonic, so a change of the system time does not expire a lease.
-    private TimeSpan Now => _time.GetElapsedTime(_origin);
+    private TimeSpan Now => Clock.Now;
 
     /// <summary>
     /// Applies a grant and writes its record. <paramref name="effectiveTtlSeconds"/> is the TTL, raised to the minimum
