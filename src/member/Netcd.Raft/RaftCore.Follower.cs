@@ -166,40 +166,24 @@ internal sealed partial class RaftCore
     }
 
     // A leader need not send entries again that it has seen acknowledged, but the next leader will. So after an
-    // election timeout without them, this member asks for a transfer to each other voter in turn. It also stops
-    // answering, so that a leader whose quorum needs this member steps down.
+    // election timeout without them, this member stops answering, and a leader whose quorum needs it steps down.
+    // Otherwise the server asks for a transfer. If none happens, a higher term makes the leader step down.
     private bool IsStuckWithLeader(LogIndex commit)
     {
         _overestimatedSince = commit <= Log.Committed ? 0 : _overestimatedSince == 0 ? _ticks : _overestimatedSince;
-        if (_overestimatedSince == 0 || _ticks - _overestimatedSince < (ulong)_options.ElectionTicks)
+        if (!NeedsNewLeader)
         {
             return false;
         }
 
-        if (_ticks >= _nextTransferRequest)
+        if (_ticks - _overestimatedSince >= RaftLimits.NewTermTimeouts * (ulong)_options.ElectionTicks
+            || Tracker.Config.Voters.Union().List.All(id => id == Id || id == Leader))
         {
-            _nextTransferRequest = _ticks + (RaftLimits.TransferRequestTimeouts * (ulong)_options.ElectionTicks);
-            AskForNewLeader();
+            _logger.Write(RaftLogLevel.Warning, $"{Id} begins a new term, because {Leader} does not send lost entries");
+            BecomeFollower(Term.Next, MemberId.None);
         }
 
         return true;
-    }
-
-    private void AskForNewLeader()
-    {
-        _logger.Write(RaftLogLevel.Warning, $"{Id} asks for a new term, because {Leader} does not send lost entries");
-        var others = Tracker.Config.Voters.Union().List.Where(id => id != Id && id != Leader).ToList();
-        var turn = _transferRequests++ % (others.Count + 1);
-        if (turn < others.Count)
-        {
-            Send(new Message { Type = MessageType.TransferLeader, To = Leader, From = others[turn], Term = Term });
-        }
-        else
-        {
-            // The other voters are down, or the lost entries have replaced them. The answer to the next heartbeat makes
-            // the leader step down.
-            BecomeFollower(Term.Next, MemberId.None);
-        }
     }
 
     private StepResult StepFollower(Message message)

@@ -38,10 +38,8 @@ internal sealed partial class RaftCore
     private int _randomizedElectionTicks;
 
     // While entries are lost: since which tick the leader counts on acknowledgements from before the start; 0 if it
-    // does not. How often this member has asked for another leader, and the first tick at which it may ask again.
+    // does not.
     private ulong _overestimatedSince;
-    private int _transferRequests;
-    private ulong _nextTransferRequest;
     private (LogIndex Index, ulong Tick) _lastRejection;
 
     // Ticks since the start.
@@ -119,6 +117,9 @@ internal sealed partial class RaftCore
 
     /// <summary>What the log had before the start; null if nothing was lost, or a leader has sent it again.</summary>
     public LostEntries? LostEntries { get; private set; }
+
+    public bool NeedsNewLeader =>
+        _overestimatedSince != 0 && _ticks - _overestimatedSince >= (ulong)_options.ElectionTicks;
 
     /// <summary>Messages to send at once.</summary>
     public List<Message> Messages { get; private set; } = [];

@@ -21,9 +21,6 @@ internal static class RaftLimits
     /// <summary>Highest index of a message; leaves room for all entries that can follow.</summary>
     public const ulong IndexMax = long.MaxValue;
 
-    /// <summary>
-    /// Election timeouts between two requests for another leader by a member that has lost entries. A transfer to a
-    /// member that is down stops proposals for one timeout.
-    /// </summary>
-    public const ulong TransferRequestTimeouts = 10;
+    /// <summary>Election timeouts after which a member that does not get its lost entries forces an election.</summary>
+    public const ulong NewTermTimeouts = 11;
 }

@@ -98,6 +98,9 @@ public sealed class RaftNode
     /// <summary>The entries that the log has lost; null if it is complete.</summary>
     public Elections.LostEntries? LostEntries => _core.LostEntries;
 
+    /// <summary>Whether the leader has not sent those entries for an election timeout. The next one will.</summary>
+    public bool NeedsNewLeader => _core.NeedsNewLeader;
+
     internal RaftCore Core => _core;
 
     /// <summary>
@@ -325,16 +328,19 @@ public sealed class RaftNode
     public LogIndex MatchOf(MemberId id) =>
         Role == RaftRole.Leader && _core.Tracker.Progress.TryGet(id, out var progress) ? progress.Match : LogIndex.Zero;
 
-    /// <summary>The other voter that has the most entries, and its last one. None unless this member leads.</summary>
-    public (MemberId Id, LogIndex Match) FurthestVoter(MemberId except = default)
+    /// <summary>Whether this leader must read its disk before it can send a member what that lacks.</summary>
+    public bool NeedsDiskFor(MemberId id) => _core.Tracker.Progress.TryGet(id, out var progress)
+        && (progress.State == Tracker.ProgressState.Snapshot || (!progress.IsPaused && progress.Next <= LastIndex));
+
+    /// <summary>The last entry that any other voter is known to have; zero unless this member leads.</summary>
+    public LogIndex FurthestMatch()
     {
-        var (members, furthest) = (_core.Tracker.Progress, (Id: MemberId.None, Match: LogIndex.Zero));
+        var (members, furthest) = (_core.Tracker.Progress, LogIndex.Zero);
         for (var i = 0; Role == RaftRole.Leader && i < members.Count; i++)
         {
-            var (id, progress) = (members.IdAt(i), members.At(i));
-            if (id != Id && id != except && !progress.IsLearner && progress.Match > furthest.Match)
+            if (members.IdAt(i) != Id && !members.At(i).IsLearner)
             {
-                furthest = (id, progress.Match);
+                furthest = LogIndex.Max(furthest, members.At(i).Match);
             }
         }
 

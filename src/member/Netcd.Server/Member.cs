@@ -12,6 +12,7 @@ using Netcd.Server.Compaction;
 using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Erasing;
+using Netcd.Server.Leading;
 using Netcd.Server.Leasing;
 using Netcd.Server.Loops;
 using Netcd.Server.Opening;
@@ -46,6 +47,7 @@ public sealed class Member : IMember, IDisposable
     private readonly LeasePrimacy _primacy;
     private readonly StrictMembers _strictMembers;
     private readonly Leaving _leaving;
+    private readonly LeaderTransfer _transfer;
     private readonly PeerRoster? _roster;
     private readonly PeerIntake _peerIntake = new();
     private readonly RaftLoop _raft;
@@ -84,7 +86,11 @@ public sealed class Member : IMember, IDisposable
         (_state, _applier) = NewApplier();
         _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
         _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;
-        _raft = NewRaftLoop(new RaftObserver(_core, _primacy, leaders, _upkeep, _housekeeper));
+        var peers = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
+        var node = boot.CreateNode(options);
+        HandOver = new HandOver(_core, node, _intake, peers);
+        _transfer = new LeaderTransfer(_core, HandOver);
+        _raft = NewRaftLoop(node, new RaftObserver(_core, _primacy, leaders, _upkeep, _housekeeper));
         _core.Raft.Owner = options.Runtime.NewLoop("raft", _raft, lifetime.Fail);
         _expiry = new RequestExpiry(_core, _raft.Stall);
         var proof = new LeadershipProof(cluster, options.Time, options.ElectionTimeout);
@@ -93,14 +99,13 @@ public sealed class Member : IMember, IDisposable
             RenewsFast = options.FastLeaseRenewal,
         };
         _strictMembers = new StrictMembers(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
-        var peers = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, peers, () => Auth);
         FreeSpace = new FreeSpace(_core);
         Defragmenter = new MemberDefragmenter(_core, store, Parts.Alarms.Has, new DefragmentTurns(cluster, peers));
         Eraser = new MemberEraser(_core, store, boot.Log, _intake, _housekeeper, Defragmenter);
         var source = new DatabaseSource(_core, store);
         PeerService = new PeerService(
-            _core, cluster, _leases, Changes, Defragmenter, _upkeep.Priority, source, () => StorageVersion);
+            _core, cluster, _leases, Changes, Defragmenter, HandOver, source, () => StorageVersion);
     }
 
     /// <summary>Answers the requests that arrive on the peer routes.</summary>
@@ -220,6 +225,8 @@ public sealed class Member : IMember, IDisposable
 
     internal RaftLoop RaftLoop => _raft;
 
+    internal HandOver HandOver { get; }
+
     /// <summary>For the checks of tests, between two steps of the raft loop.</summary>
     internal MemoryLogStorage RaftLog => _boot.Storage;
 
@@ -307,7 +314,7 @@ public sealed class Member : IMember, IDisposable
         _applier.Driver.Start();
         _housekeeper.Loop.Start();
         _logReader.Start();
-        _upkeep.Start(_expiry, Defragmenter, () => Store.CurrentRevision);
+        _upkeep.Start(_expiry, Defragmenter, () => Store.CurrentRevision, ReopenAsync);
         _ticks = options.Time.CreateTimer(_ => Tick(), null, options.TickInterval, options.TickInterval);
     }
 
@@ -359,13 +366,13 @@ public sealed class Member : IMember, IDisposable
 
     /// <inheritdoc/>
     public Task<Refusal> MoveLeaderAsync(MemberId target, CancellationToken cancellation) =>
-        new LeaderTransfer(_core).MoveAsync(target, cancellation);
+        _transfer.MoveAsync(target, cancellation);
 
-    /// <inheritdoc cref="LeaderTransfer.HandOverAsync"/>
+    /// <inheritdoc cref="LeaderTransfer.LeaveAsync"/>
     public Task HandOverAsync(CancellationToken cancellation)
     {
         State.BeginLeaving();
-        return new LeaderTransfer(_core).HandOverAsync(cancellation);
+        return _transfer.LeaveAsync(cancellation);
     }
 
     /// <inheritdoc/>
@@ -458,7 +465,7 @@ public sealed class Member : IMember, IDisposable
         return (state, new Applier(_core, Parts, state, effects, watch));
     }
 
-    private RaftLoop NewRaftLoop(RaftObserver observer)
+    private RaftLoop NewRaftLoop(RaftNode node, RaftObserver observer)
     {
         var (options, snapshots) = (_core.Options, _housekeeper.Snapshots);
         var loopOptions = RaftLoopOptions.Of(options);
@@ -471,7 +478,6 @@ public sealed class Member : IMember, IDisposable
         var logWriter = new LogWriter(
             _boot.Log, _core.Status, snapshots.SaveLeaders, outbox, _housekeeper.PrepareLog, options.Time,
             Metrics.LogSyncSeconds, options.Log);
-        var node = _boot.CreateNode(options);
         _boot.Storage.Source = new LogFetcher(
             _logReader,
             new EntryReader(options.Disk, _core.Layout.Wal),
@@ -485,6 +491,7 @@ public sealed class Member : IMember, IDisposable
             _core.Raft, _core.Status, _core.Pending, _peerIntake, outbox, _applier, observer, _upkeep.Learners,
             _core.FlushAnswers)
         {
+            HandOver = HandOver,
             LogCompleted = () =>
             {
                 LossMark.Delete(options.Disk, _core.Layout);
@@ -531,9 +538,19 @@ public sealed class Member : IMember, IDisposable
         _core.Lifetime.Run(async () =>
         {
             await Task.Yield();
-            await _upkeep.HandOver.RunAsync();
-            _core.Options.OnReopen?.Invoke();
+            await ReopenAsync();
         });
+    }
+
+    private async Task ReopenAsync()
+    {
+        if (Leader == Id)
+        {
+            using var limit = new CancellationTokenSource(2 * _core.Options.ElectionTimeout, _core.Options.Time);
+            await _transfer.LeaveAsync(limit.Token);
+        }
+
+        _core.Options.OnReopen?.Invoke();
     }
 
     // The loops end, and the requests that they hold are not answered as done. The process is told to end.

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Raft;
+using Netcd.Server.Leading;
 using Netcd.Simulation.Cluster;
 
 namespace Netcd.Simulation.Checks;
@@ -17,6 +18,9 @@ internal sealed class HandOverChecks(World world)
 
     private readonly Dictionary<MemberRun, Seen> _seen = [];
 
+    public static int DiskHandOvers(MemberRun run) =>
+        run.Member.HandOver.Counts[(int)HandOverReason.SlowDisk] + run.Member.HandOver.Counts[(int)HandOverReason.HungDisk];
+
     public void Start() => world.Cluster.Stepped += AfterStep;
 
     /// <summary>Whether no voter that is ready to lead has a higher priority than the leader.</summary>
@@ -33,9 +37,9 @@ internal sealed class HandOverChecks(World world)
     private void AfterStep(MemberRun run)
     {
         var seen = _seen.TryGetValue(run, out var known) ? known : _seen[run] = new Seen();
-        var (node, handOvers) = (run.Member.RaftLoop.Node, run.Member.Core.Status.SlowDisk.Attempts);
+        var (node, handOvers) = (run.Member.RaftLoop.Node, DiskHandOvers(run));
         seen.HasLagged |= world.Now - seen.BehindSince >= LagMin;
-        seen.BehindSince = node.Role == RaftRole.Leader && node.FurthestVoter().Match > node.DurableIndex ? seen.BehindSince ?? world.Now : null;
+        seen.BehindSince = node.Role == RaftRole.Leader && node.FurthestMatch() > node.DurableIndex ? seen.BehindSince ?? world.Now : null;
         if (handOvers > seen.HandOvers)
         {
             world.Tally.Add("hand-overs because of the disk");

@@ -16,7 +16,7 @@ namespace Netcd.Server.Damage;
 /// at its own. One look runs at a time.
 /// </summary>
 internal sealed class DatabaseRepair(
-    MemberCore core, RequestIntake intake, PeerPrograms programs, Housekeeper housekeeper)
+    MemberCore core, RequestIntake intake, PeerPrograms programs, Housekeeper housekeeper, Func<Task> reopen)
 {
     // Each transfer makes two peers read their databases, so the pause after a failed one doubles.
     private const int DoublingsMax = 9;
@@ -58,8 +58,7 @@ internal sealed class DatabaseRepair(
         if (IsResting ? await IsSoundAgainAsync(_secondLook) : await TryAsync() || await IsSoundAgainAsync(_secondLook))
         {
             (_isDone, core.Damage.Obstacle) = (true, RepairObstacle.None);
-            await new QuarantineHandOver(core, programs).RunAsync();
-            core.Options.OnReopen?.Invoke();
+            await reopen();
         }
     }
 

@@ -36,6 +36,8 @@ internal readonly struct RaftInput
 
     internal static RaftInput Written { get; } = new(RaftInputKind.Written);
 
+    internal static RaftInput LookAtLead { get; } = new(RaftInputKind.LookAtLead);
+
     internal RaftInputKind Kind { get; }
 
     /// <summary>The encoded request of a proposal, or the basis of a conf change.</summary>

@@ -57,6 +57,9 @@ internal enum RaftInputKind
     /// <summary>Transfer leadership to a member.</summary>
     TransferLeader,
 
+    /// <summary>Something has changed that may move the lead.</summary>
+    LookAtLead,
+
     /// <summary>A request for raft's status.</summary>
     Status,
 }

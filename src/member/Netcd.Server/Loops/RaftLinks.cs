@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.Elections;
 using Netcd.Server.Changes;
+using Netcd.Server.Leading;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;
 using Netcd.Server.Waiting;
@@ -29,6 +30,9 @@ internal sealed record RaftLinks(
     IChangeRules Rules,
     Action FlushAnswers)
 {
+    /// <summary>Moves the lead when there is a reason.</summary>
+    public HandOver? HandOver { get; init; }
+
     /// <summary>Called once, in a write, when a log that had lost entries is complete and durable again.</summary>
     public Action? LogCompleted { get; init; }
 

@@ -5,9 +5,10 @@ using Netcd.Base.TestBuilds;
 using Netcd.Raft;
 using Netcd.Raft.Elections;
 using Netcd.Raft.Log;
+using Netcd.Raft.Messages;
 using Netcd.Scheduling;
 using Netcd.Server.CatchUp;
-using Netcd.Server.Changes;
+using Netcd.Server.Leading;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
 using Netcd.Server.Shared;
@@ -44,7 +45,7 @@ internal sealed class RaftLoop : ILoop
     private readonly ChangeProposer _changes;
     private readonly PeerProposer _peerProposals;
     private readonly ProposalPace _pace;
-    private readonly SlowDiskHandOver _handOver;
+    private readonly HandOver? _handOver;
     private readonly TimeSpan _electionTimeout;
     private List<RaftInput> _inputs = [];
     private LogIndex _snapshotIndex;
@@ -86,7 +87,7 @@ internal sealed class RaftLoop : ILoop
         _peerProposals = new PeerProposer(node, _intake, rules, options.Time, options.ElectionTimeout);
         _electionTimeout = options.ElectionTimeout;
         _pace = new ProposalPace(writes, options.Time);
-        _handOver = new SlowDiskHandOver(node, _status, options.Time, options.ElectionTimeout, options.Log);
+        _handOver = links.HandOver;
         Invariant.Check(storage.LastIndex == node.LastIndex, $"raft starts with entries that are not durable");
         writes.Begin(node.CommitIndex, node.LastIndex);
         Stall = new StallGuard(_inbox, reads, pending);
@@ -246,9 +247,8 @@ internal sealed class RaftLoop : ILoop
         if (_writes.IsBusy)
         {
             // Usually a write ends before another member has the entries, and that member's message wakes this loop.
-            var (_, matched) = _node.FurthestVoter();
             var isAwaited = _pace.IsHolding || !MayGoOn || _writes.IsOverdue
-                || LogIndex.Max(matched, _node.CommitIndex) > _node.DurableIndex;
+                || LogIndex.Max(_node.FurthestMatch(), _node.CommitIndex) > _node.DurableIndex;
             _writes.Loop.Note(isAwaited ? LogLoop.Interest.Now : LogLoop.Interest.Later);
         }
     }
@@ -337,11 +337,7 @@ internal sealed class RaftLoop : ILoop
                 break;
             case RaftInputKind.Message:
                 _intake.Return(input);
-                if (_node.Step(input.Message) == StepResult.LogLost && _node.LostEntries is { } lost)
-                {
-                    _logLost?.Invoke(lost, _node.LastIndex);
-                }
-
+                Receive(input.Message);
                 break;
             case RaftInputKind.PeerProposal:
                 _peerProposals.Add(input);
@@ -366,9 +362,24 @@ internal sealed class RaftLoop : ILoop
             case RaftInputKind.TransferLeader:
                 _node.TransferLeader(input.Member);
                 break;
+            case RaftInputKind.LookAtLead:
+                _handOver?.Look(_writes);
+                break;
             case RaftInputKind.Status:
                 input.StatusResult.TrySetResult(_node.Status());
                 break;
+        }
+    }
+
+    private void Receive(Message message)
+    {
+        if (_node.Step(message) == StepResult.LogLost && _node.LostEntries is { } lost)
+        {
+            _logLost?.Invoke(lost, _node.LastIndex);
+        }
+        else if (message.Type == MessageType.AppResp)
+        {
+            _handOver?.Race.Written(message.From, _node.MatchOf(message.From));
         }
     }
 
@@ -382,7 +393,7 @@ internal sealed class RaftLoop : ILoop
         {
             _hasTicked = true;
             _node.Tick();
-            _handOver.Tick(_writes.IsBusy ? _writes.BusySince : null);
+            _handOver?.Look(_writes);
         }
 
         _writes.Tick(_electionTimeout, isAllCommitted: _node.CommitIndex == _node.LastIndex);
@@ -435,7 +446,7 @@ internal sealed class RaftLoop : ILoop
         _node.AppendCompleted(_durable[^1].Id);
         _durable.Clear();
         ShowLastEntry();
-        _handOver.Written();
+        _handOver?.Race.Written(_node.Id, _node.DurableIndex);
     }
 
     private void CompleteApply(ulong id, SnapshotSource? source)
@@ -538,7 +549,11 @@ internal sealed class RaftLoop : ILoop
             if (_node.Role == RaftRole.Leader)
             {
                 _status.Revocations.Note(append.Entries.Span);
-                _handOver.Appended(append);
+            }
+
+            if (_status.SoleLeaderTerm == Term.Zero)
+            {
+                _handOver?.Race.Appended(append);
             }
 
             _writes.Add(append);

@@ -22,8 +22,6 @@ internal sealed record RaftLoopOptions(
 
     internal TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    internal IMemberLog? Log { get; init; }
-
     internal Counter ProposalsFailed { get; init; } = new();
 
     internal static RaftLoopOptions Of(MemberOptions options) => new(
@@ -38,7 +36,6 @@ internal sealed record RaftLoopOptions(
     {
         Time = options.Time,
         ElectionTimeout = options.ElectionTimeout,
-        Log = options.Log,
         ProposalsFailed = options.Metrics.ProposalsFailed,
     };
 }

@@ -3,6 +3,7 @@ using Netcd.Server.Changes;
 using Netcd.Server.Damage;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.KeyValues;
+using Netcd.Server.Leading;
 using Netcd.Server.Leasing;
 using Netcd.Server.Shared;
 using Netcd.Server.Upkeep;
@@ -14,7 +15,7 @@ namespace Netcd.Server.Peers;
 /// <summary>Answers the requests of other members while this member runs.</summary>
 internal sealed class PeerService(
     MemberCore core, ClusterHost host, LeaseService leases, MemberChanges changes, MemberDefragmenter defragmenter,
-    LeaderPriority priority,
+    HandOver handOver,
     DatabaseSource source, Func<string> storageVersion) : IPeerService
 {
     public ulong ClusterId => core.ClusterId;
@@ -29,7 +30,7 @@ internal sealed class PeerService(
     public (MemberId Id, DefragmentState State) Defragmentation => (core.Id, defragmenter.State);
 
     public (MemberId Id, LeaderStanding Standing) Leading =>
-        (core.Id, priority.Standing with { IsConfirmed = source.IsConfirmed });
+        (core.Id, handOver.Standing with { IsConfirmed = source.IsConfirmed });
 
     public async Task<PeerDowngrade> IsDowngradeEnabledAsync(CancellationToken cancellation)
     {

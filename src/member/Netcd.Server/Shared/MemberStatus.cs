@@ -24,7 +24,6 @@ internal sealed class MemberStatus
     private long _leaderSince;
     private long _lastTick;
     private bool _hasWaitingProposals;
-    private volatile SlowDiskRecord _slowDisk = new(0, 0, 0);
 
     /// <summary>Written by the raft loop while it leads.</summary>
     internal LoggedRevocations Revocations { get; } = new();
@@ -115,13 +114,6 @@ internal sealed class MemberStatus
     {
         get => Volatile.Read(ref _lastTick);
         set => Volatile.Write(ref _lastTick, value);
-    }
-
-    /// <summary>Written by the raft loop.</summary>
-    internal SlowDiskRecord SlowDisk
-    {
-        get => _slowDisk;
-        set => _slowDisk = value;
     }
 
     /// <summary>Called by the raft loop after each change of role or members, before it sends anything.</summary>

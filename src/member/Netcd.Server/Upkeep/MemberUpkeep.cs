@@ -60,8 +60,6 @@ internal sealed class MemberUpkeep : IDisposable
         _corruption = new CorruptionChecker(cluster, options.RequestTimeout, options.Log);
         _programs = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Learners = new LearnerChanges(core, intake, _programs, _versions);
-        Priority = new LeaderPriority(core, intake, _programs);
-        HandOver = new QuarantineHandOver(core, _programs);
         LogScrub = new LogScrub(core, housekeeper, intake);
         _hashes = new HashComparison(core, parts.Store, _programs);
         _comparison = _hashes.IsNeeded ? Comparison.Due : Comparison.Done;
@@ -76,13 +74,9 @@ internal sealed class MemberUpkeep : IDisposable
 
     internal ChoreLoop Loop { get; }
 
-    internal QuarantineHandOver HandOver { get; }
-
     internal LogScrub LogScrub { get; }
 
     internal LearnerChanges Learners { get; }
-
-    internal LeaderPriority Priority { get; }
 
     internal async Task<bool> IsSoundAtStartAsync()
     {
@@ -95,7 +89,7 @@ internal sealed class MemberUpkeep : IDisposable
     internal Task<OldestEtcd?> FindOldestEtcdAsync() => _oldestEtcd.FindAsync(
         _core.Options.InitialCluster.Where(one => one.Name != _core.Options.Name), _core.Options.ElectionTimeout);
 
-    internal void Start(RequestExpiry expiry, MemberDefragmenter defragmenter, Func<long> revision)
+    internal void Start(RequestExpiry expiry, MemberDefragmenter defragmenter, Func<long> revision, Func<Task> reopen)
     {
         var options = _core.Options;
         Loop.Start();
@@ -111,10 +105,9 @@ internal sealed class MemberUpkeep : IDisposable
         });
         if (_core.State.LacksDatabase)
         {
-            var repair = new DatabaseRepair(_core, _intake, _programs, _housekeeper);
+            var repair = new DatabaseRepair(_core, _intake, _programs, _housekeeper, reopen);
             repair.ShowBan();
             Repeat(options.ElectionTimeout / 2, repair.LookAsync);
-            Repeat(options.ElectionTimeout / 2, HandOver.RunAsync);
             return;
         }
 
@@ -133,7 +126,6 @@ internal sealed class MemberUpkeep : IDisposable
 
         // The others do not ask a member that has not published itself.
         Repeat(defragmenter.CheckInterval, () => WhileServing(defragmenter.CheckAsync));
-        Repeat(Priority.Interval, () => WhileServing(Priority.LookAsync));
     }
 
     internal void Ticked(ulong ticks)

@@ -37,7 +37,7 @@ internal sealed class AnswerJudge(World world, EtcdModel model)
     public void NoteHandOver(MemberRun run, Raft.Messages.Message message)
     {
         if (message.Type == Raft.Messages.MessageType.TimeoutNow
-            && (run.Member.Core.Status.SlowDisk.Attempts > 0 || world.Setup.LeaderPriorities.Count > 1))
+            && (Checks.HandOverChecks.DiskHandOvers(run) > 0 || world.Setup.LeaderPriorities.Count > 1))
         {
             Disturb();
         }

@@ -46,19 +46,19 @@ public sealed class LostEntriesTests
     }
 
     [Fact]
-    public void It_asks_a_leader_that_counts_on_the_lost_entries_to_hand_over_to_each_other_voter_in_turn()
+    public void After_an_election_timeout_it_stops_answering_a_leader_that_counts_on_the_lost_entries()
     {
         var lone = Damaged(voters: 4);
         var sent = new List<Message>();
-        for (var tick = 0; tick < 150; tick++)
+        for (var tick = 0; tick < 100; tick++)
         {
+            Assert.Equal(tick >= 10, lone.Node.NeedsNewLeader);
             Heartbeat(lone, commit: 6);
             lone.Tick(1);
             sent.AddRange(lone.Drain());
         }
 
         Assert.Equal(10, sent.Count(message => message.Type == MessageType.HeartbeatResp));
-        Assert.Equal([(2UL, 3UL), (2UL, 4UL)], sent.Where(one => one.Type == MessageType.TransferLeader).Select(one => (one.To.Value, one.From.Value)));
     }
 
     [Theory]

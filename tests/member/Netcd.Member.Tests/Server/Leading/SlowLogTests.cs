@@ -75,14 +75,14 @@ public sealed class SlowLogTests
         var old = cluster.Leader;
         cluster.ProcessOf(old).DiskHangsUntil = Long;
         _ = cluster[old].Put("a", "1");
-        cluster.Pass(Milliseconds(700));
-        var first = cluster[old].Member.RaftLoop.Node.FurthestVoter().Id;
+        cluster.StepUntil(() => !cluster[old].Member.RaftLoop.Node.Core.Transferee.IsNone);
+        var first = cluster[old].Member.RaftLoop.Node.Core.Transferee;
         var lost = Enumerable.Range(0, 5).Single(member => cluster[member].Member.Id == first);
         cluster.ProcessOf(lost).Pause(TimeSpan.FromSeconds(10), stopsClock: false);
 
         cluster.Pass(TimeSpan.FromSeconds(2));
         Assert.DoesNotContain(cluster.Leader, new[] { old, lost, -1 });
-        Assert.Equal(2, cluster[old].Member.Core.Status.SlowDisk.Attempts);
+        Assert.Equal(2, cluster[old].Member.HandOver.Counts[(int)Server.Leading.HandOverReason.HungDisk]);
     }
 
     [Fact]

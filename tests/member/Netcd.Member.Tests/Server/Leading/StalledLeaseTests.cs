@@ -14,6 +14,8 @@ public sealed class StalledLeaseTests
     [Theory]
     [InlineData(3, true, 3)]
     [InlineData(5, true, 5)]
+    [InlineData(3, true, 2)]
+    [InlineData(5, true, 3)]
     [InlineData(3, false, 2)]
     [InlineData(5, false, 3)]
     public void Without_a_quorum_of_working_disks_renewals_go_on_and_all_reads_fail(int size, bool withLeader, int stalled)
