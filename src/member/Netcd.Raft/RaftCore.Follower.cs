@@ -10,29 +10,9 @@ namespace Netcd.Raft;
 internal sealed partial class RaftCore
 {
     /// <summary>
-    /// Forgets the known leader but stays in the term, so that this member may vote before its lease ends.
-    /// </summary>
-    public void ForgetLeader()
-    {
-        if (Role != RaftRole.Follower || Leader.IsNone)
-        {
-            return;
-        }
-
-        if (_options.ReadOnlyOption == ReadOnlyOption.LeaseBased)
-        {
-            _logger.Write(RaftLogLevel.Error, $"ignoring MsgForgetLeader due to ReadOnlyLeaseBased");
-            return;
-        }
-
-        _logger.Write(RaftLogLevel.Information, $"{Id} forgetting leader {Leader} at term {Term}");
-        Leader = MemberId.None;
-    }
-
-    /// <summary>
-    /// Handles the report that a member's process is gone. If that member leads, this one forgets it, as
-    /// <see cref="ForgetLeader"/> does, and campaigns. It always starts with a pre-vote: members that still hear from
-    /// the leader reject it, and then nothing has changed.
+    /// Handles the report that a member's process is gone. If that member leads, this one forgets it but stays in the
+    /// term, so that it may vote before its lease ends, and campaigns. It always starts with a pre-vote: members that
+    /// still hear from the leader reject it, and then nothing has changed.
     /// </summary>
     public void ReportDisconnected(MemberId id)
     {
@@ -42,10 +22,8 @@ internal sealed partial class RaftCore
             return;
         }
 
-        // Without leases, any member grants a pre-vote even while the leader is well. Lease-based reads need the
-        // leases.
-        if (id.IsNone || id != _leaderOfTerm || !_options.CheckQuorum
-            || _options.ReadOnlyOption == ReadOnlyOption.LeaseBased)
+        // Without leases, any member grants a pre-vote even while the leader is well.
+        if (id.IsNone || id != _leaderOfTerm || !_options.CheckQuorum)
         {
             return;
         }
@@ -235,14 +213,6 @@ internal sealed partial class RaftCore
         if (Leader.IsNone)
         {
             _logger.Write(RaftLogLevel.Information, $"{Id} no leader at term {Term}; dropping proposal");
-            return StepResult.ProposalDropped;
-        }
-
-        if (_options.DisableProposalForwarding)
-        {
-            _logger.Write(
-                RaftLogLevel.Information,
-                $"{Id} not forwarding to leader {Leader} at term {Term}; dropping proposal");
             return StepResult.ProposalDropped;
         }
 

@@ -28,13 +28,7 @@ internal sealed partial class RaftCore
             return Step(new Message { Type = MessageType.Prop, From = Id, Entries = entries });
         }
 
-        ulong payloadBytes = 0;
-        foreach (var data in batch)
-        {
-            payloadBytes += (ulong)data.Length;
-        }
-
-        if (!CanPropose() || !TryReserveUncommitted(payloadBytes))
+        if (!CanPropose())
         {
             return StepResult.ProposalDropped;
         }
@@ -54,7 +48,6 @@ internal sealed partial class RaftCore
 
     private void TickLeader()
     {
-        _heartbeatElapsed++;
         if (_electionElapsed >= _options.ElectionTicks)
         {
             _electionElapsed = 0;
@@ -67,9 +60,8 @@ internal sealed partial class RaftCore
             Transferee = MemberId.None;
         }
 
-        if (IsLeader && _heartbeatElapsed >= _options.HeartbeatTicks)
+        if (IsLeader)
         {
-            _heartbeatElapsed = 0;
             BroadcastHeartbeat();
         }
     }
@@ -242,7 +234,7 @@ internal sealed partial class RaftCore
 
             var change = ConfChangeCodec.ReadEntry(entries[i]);
             var refusal = ConfChangeRefusal(change, pendingConfIndex);
-            if (refusal is null || _options.DisableConfChangeValidation)
+            if (refusal is null)
             {
                 pendingConfIndex = Log.LastIndex + (ulong)i + 1;
                 continue;
@@ -254,11 +246,7 @@ internal sealed partial class RaftCore
             entries[i] = default;
         }
 
-        if (!TryAppendEntries(entries))
-        {
-            return StepResult.ProposalDropped;
-        }
-
+        AppendEntries(entries);
         _pendingConfIndex = pendingConfIndex;
         BroadcastAppend();
         return StepResult.Accepted;
@@ -292,8 +280,7 @@ internal sealed partial class RaftCore
             return;
         }
 
-        // An entry without data cannot be rejected for its size. It can be rejected because of a leadership transfer;
-        // then the next applied entry, or the next leader, tries again.
+        // During a leadership transfer this is dropped. Then the next applied entry, or the next leader, tries again.
         Entry[] leave = [new Entry(Term.Zero, LogIndex.Zero, EntryType.ConfChangeV2, default)];
         var result = ProposeEntries(new Message { Type = MessageType.Prop, From = Id, Entries = leave });
         if (result == StepResult.Accepted)
@@ -311,14 +298,9 @@ internal sealed partial class RaftCore
         }
     }
 
-    /// <summary>Appends entries in this term; false if too much is uncommitted already.</summary>
-    private bool TryAppendEntries(Span<Entry> entries)
+    /// <summary>Appends entries in this term.</summary>
+    private void AppendEntries(Span<Entry> entries)
     {
-        if (!TryReserveUncommitted(Netcd.Raft.Log.EntrySizes.Payload(entries)))
-        {
-            return false;
-        }
-
         var index = Log.LastIndex;
         for (var i = 0; i < entries.Length; i++)
         {
@@ -328,22 +310,6 @@ internal sealed partial class RaftCore
 
         Log.Append(entries);
         AcknowledgeOwn(index);
-        return true;
-    }
-
-    /// <summary>Always accepts entries without data, and any entry while nothing is uncommitted.</summary>
-    private bool TryReserveUncommitted(ulong payloadBytes)
-    {
-        if (_uncommittedBytes > 0 && payloadBytes > 0 && _uncommittedBytes + payloadBytes > _uncommittedBytesMax)
-        {
-            _logger.Write(
-                RaftLogLevel.Warning,
-                $"{Id} appending new entries to log would exceed uncommitted entry size limit; dropping proposal");
-            return false;
-        }
-
-        _uncommittedBytes += payloadBytes;
-        return true;
     }
 
     /// <summary>The leader counts its own entries like a follower's, once they are durable here.</summary>
@@ -457,7 +423,7 @@ internal sealed partial class RaftCore
             Resume(message.From, progress);
         }
 
-        if (_options.ReadOnlyOption == ReadOnlyOption.Safe && !message.Context.IsEmpty)
+        if (!message.Context.IsEmpty)
         {
             _reads.Acknowledge(message.From, message.Context.Span);
             AnswerConfirmedReads();
@@ -548,7 +514,7 @@ internal sealed partial class RaftCore
         // A single voter needs no confirmation, but it must be this member. A leader that was removed continues until
         // it is stopped, and that single voter may have replaced it long ago.
         var isSingleVoter = Tracker.Config.Voters.IsSingleton && Tracker.Config.Incoming.Contains(Id);
-        if (isSingleVoter || IsQuorumWith(message.From) || _options.ReadOnlyOption == ReadOnlyOption.LeaseBased)
+        if (isSingleVoter || IsQuorumWith(message.From))
         {
             AnswerRead(message, Log.Committed);
             return;

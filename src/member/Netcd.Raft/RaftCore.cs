@@ -24,15 +24,13 @@ internal sealed partial class RaftCore
     private readonly RaftOptions _options;
     private readonly Prng _random;
     private readonly RaftLogLines _logger;
-    private readonly ulong _uncommittedBytesMax;
     private readonly FailOver _failOver;
 
-    // The only leader seen in this term; survives ForgetLeader. Invariant: a term has at most one leader.
+    // The only leader seen in this term; kept when it is lost. Invariant: a term has at most one leader.
     private MemberId _leaderOfTerm;
 
     // In ticks, since a leader was last heard from or, on the leader, since its last quorum check.
     private int _electionElapsed;
-    private int _heartbeatElapsed;
 
     // Drawn again at each change of role, because different timeouts are what ends split votes (paper, section 5.2).
     private int _randomizedElectionTicks;
@@ -48,8 +46,6 @@ internal sealed partial class RaftCore
     // Leader only. Index of the newest conf change that may be unapplied. The next one is rejected until it is applied.
     private LogIndex _pendingConfIndex;
 
-    // Leader only. Bytes of data in the log's uncommitted end; an estimate that is never too high.
-    private ulong _uncommittedBytes;
     private RaftReadQueue _reads = new();
     private List<Message> _postponedReads = [];
 
@@ -59,13 +55,9 @@ internal sealed partial class RaftCore
         _random = random;
         _logger = logger;
         LostEntries = options.LostEntries;
-        _uncommittedBytesMax = options.UncommittedSizeBytesMax == 0 ? ulong.MaxValue : options.UncommittedSizeBytesMax;
         _failOver = new FailOver(options.ElectionTicks);
         Tracker = new ProgressTracker(options.InflightMessagesMax, options.InflightBytesMax);
-        var applyingBytesMax = options.ApplyingSizeBytesMax == 0
-            ? options.MessageSizeBytesMax
-            : options.ApplyingSizeBytesMax;
-        Log = new RaftLog(storage, applyingBytesMax, logger);
+        Log = new RaftLog(storage, options.MessageSizeBytesMax, logger);
 
         var confState = storage.InitialConfState;
         var restored = ConfChanger.TryRestore(Tracker, Log.LastIndex, confState, out var changer, out var problem);
@@ -226,18 +218,17 @@ internal sealed partial class RaftCore
     }
 
     /// <summary>Notes that entries up to an index are applied. May propose to end a joint configuration.</summary>
-    public void AppliedTo(LogIndex index, ulong encodedBytes, ulong payloadBytes)
+    public void AppliedTo(LogIndex index, ulong encodedBytes)
     {
         Log.AppliedTo(LogIndex.Max(index, Log.Applied), encodedBytes);
         LeaveJointIfDue();
-        _uncommittedBytes -= Math.Min(_uncommittedBytes, payloadBytes);
     }
 
     /// <summary>Notes that a snapshot is in storage. Everything that it covers is applied.</summary>
     public void SnapshotStored(LogIndex index)
     {
         Log.StableSnapshotTo(index);
-        AppliedTo(index, 0, 0);
+        AppliedTo(index, 0);
     }
 
     /// <summary>
@@ -369,7 +360,7 @@ internal sealed partial class RaftCore
 
         // The tail may contain an unapplied change. Waiting for the whole tail is cheaper than searching it.
         _pendingConfIndex = Log.LastIndex;
-        Invariant.Check(TryAppendEntries([default]), $"empty entry was dropped");
+        AppendEntries([default]);
         _logger.Write(RaftLogLevel.Information, $"{Id} became leader at term {Term}");
     }
 
@@ -387,7 +378,6 @@ internal sealed partial class RaftCore
         Leader = MemberId.None;
         Transferee = MemberId.None;
         _electionElapsed = 0;
-        _heartbeatElapsed = 0;
         _randomizedElectionTicks = _options.ElectionTicks + _random.Next(_options.ElectionTicks)
             + (_options.CampaignsLast ? _options.ElectionTicks : 0);
         Tracker.ResetVotes();
@@ -399,7 +389,6 @@ internal sealed partial class RaftCore
         }
 
         _pendingConfIndex = LogIndex.Zero;
-        _uncommittedBytes = 0;
         _reads = new RaftReadQueue();
         _postponedReads.Clear();
     }
@@ -427,11 +416,7 @@ internal sealed partial class RaftCore
 
         if (!Tracker.Progress.TryGet(Id, out var own) || own.IsLearner)
         {
-            if (_options.StepDownOnRemoval)
-            {
-                BecomeFollower(Term, MemberId.None);
-            }
-
+            // A leader that is removed or demoted leads on, as in etcd.
             return state;
         }
 

@@ -200,12 +200,6 @@ public sealed class RaftNode
     public void TransferLeader(MemberId target) =>
         _core.Step(new Message { Type = MessageType.TransferLeader, From = target });
 
-    /// <summary>
-    /// Makes a follower forget its leader without a change of term, because the application knows that the leader is
-    /// gone. The follower may then vote at once. Ignored with lease-based reads, whose lease this would break.
-    /// </summary>
-    public void ForgetLeader() => _core.ForgetLeader();
-
     /// <summary>Reports that a message could not be sent to a member.</summary>
     public void ReportUnreachable(MemberId id) => _core.ReportUnreachable(id);
 
@@ -217,7 +211,7 @@ public sealed class RaftNode
     /// If that member leads, this one forgets it and campaigns within a few ticks instead of an election timeout. It
     /// starts with pre-votes, even if <see cref="RaftOptions.PreVote"/> is off. Voters that hear from the leader reject
     /// them as always, so a report from one member, true or not, changes nothing while a quorum has a leader. Repeated
-    /// reports are allowed. Ignored without <see cref="RaftOptions.CheckQuorum"/> and with lease-based reads.
+    /// reports are allowed. Ignored without <see cref="RaftOptions.CheckQuorum"/>.
     /// </remarks>
     public void ReportDisconnected(MemberId id) => _core.ReportDisconnected(id);
 
@@ -261,8 +255,7 @@ public sealed class RaftNode
         StorageApply? apply = null;
         if (!committed.IsEmpty)
         {
-            apply = new StorageApply(
-                ++_lastApplyId, committed, EntrySizes.Encoded(committed.Span), EntrySizes.Payload(committed.Span));
+            apply = new StorageApply(++_lastApplyId, committed, EntrySizes.Encoded(committed.Span));
             _applies.Enqueue(apply);
             log.AcceptApplying(apply.LastIndex, apply.EncodedBytes, _options.ApplyUnstableEntries);
         }
@@ -315,7 +308,7 @@ public sealed class RaftNode
         while (_applies.TryPeek(out var apply) && apply.Id <= id)
         {
             _applies.Dequeue();
-            _core.AppliedTo(apply.LastIndex, apply.EncodedBytes, apply.PayloadBytes);
+            _core.AppliedTo(apply.LastIndex, apply.EncodedBytes);
         }
 
         CheckOrder();

@@ -9,29 +9,22 @@ public sealed record RaftOptions
     /// <summary>This member's id. It must not be none or one of the two local receivers.</summary>
     public required MemberId Id { get; init; }
 
-    /// <summary>Ticks without a message from a leader after which a follower campaigns; drawn from [n, 2n).</summary>
+    /// <summary>
+    /// Ticks without a message from a leader after which a follower campaigns; drawn from [n, 2n). More than one,
+    /// because a leader sends heartbeats at each tick.
+    /// </summary>
     public int ElectionTicks { get; init; } = 10;
-
-    /// <summary>Ticks between a leader's heartbeats; less than <see cref="ElectionTicks"/>.</summary>
-    public int HeartbeatTicks { get; init; } = 1;
 
     /// <summary>
     /// The last applied entry, for a restart with a durable state machine. With zero, the whole log is delivered again.
     /// </summary>
     public LogIndex Applied { get; init; }
 
-    /// <summary>Maximum encoded size of the entries in one append message; a single entry always fits.</summary>
+    /// <summary>
+    /// Maximum encoded size of the entries in one append message, and of those being applied at once. A single entry
+    /// always fits.
+    /// </summary>
     public ulong MessageSizeBytesMax { get; init; } = 1 << 20;
-
-    /// <summary>
-    /// Maximum encoded size of the entries being applied at once; zero means the same as for a message.
-    /// </summary>
-    public ulong ApplyingSizeBytesMax { get; init; }
-
-    /// <summary>
-    /// Maximum data of a leader's uncommitted entries; further proposals are dropped. Zero means no limit.
-    /// </summary>
-    public ulong UncommittedSizeBytesMax { get; init; }
 
     /// <summary>Maximum number of unacknowledged append messages to one follower.</summary>
     public int InflightMessagesMax { get; init; } = 512;
@@ -50,22 +43,11 @@ public sealed record RaftOptions
     /// <summary>Whether this member campaigns only after the others have had their time to do so.</summary>
     public bool CampaignsLast { get; init; }
 
-    public ReadOnlyOption ReadOnlyOption { get; init; } = ReadOnlyOption.Safe;
-
     /// <summary>
     /// Whether a leader answers a follower's read at once if the two are a quorum. If off, it sends heartbeats first,
     /// as upstream does.
     /// </summary>
     public bool CountsReadingFollower { get; init; }
-
-    /// <summary>Whether followers drop proposals instead of forwarding them.</summary>
-    public bool DisableProposalForwarding { get; init; }
-
-    /// <summary>Whether conf changes go into the log unchecked. A wrong one then stops every member.</summary>
-    public bool DisableConfChangeValidation { get; init; }
-
-    /// <summary>Whether a leader that is removed or demoted steps down when it applies the change.</summary>
-    public bool StepDownOnRemoval { get; init; }
 
     /// <summary>
     /// Whether committed entries may be handed out before they are durable here. For drivers that persist a bundle
@@ -96,12 +78,7 @@ public sealed record RaftOptions
             return "cannot use local target as id";
         }
 
-        if (HeartbeatTicks <= 0)
-        {
-            return "heartbeat tick must be greater than 0";
-        }
-
-        if (ElectionTicks <= HeartbeatTicks)
+        if (ElectionTicks <= 1)
         {
             return "election tick must be greater than heartbeat tick";
         }
@@ -111,13 +88,8 @@ public sealed record RaftOptions
             return "max inflight messages must be greater than 0";
         }
 
-        if (InflightBytesMax != 0 && InflightBytesMax < MessageSizeBytesMax)
-        {
-            return "max inflight bytes must be >= max message size";
-        }
-
-        return ReadOnlyOption == ReadOnlyOption.LeaseBased && !CheckQuorum
-            ? "CheckQuorum must be enabled when ReadOnlyOption is ReadOnlyLeaseBased"
+        return InflightBytesMax != 0 && InflightBytesMax < MessageSizeBytesMax
+            ? "max inflight bytes must be >= max message size"
             : null;
     }
 }

@@ -7,8 +7,8 @@ public enum StepResult
     Accepted = 0,
 
     /// <summary>
-    /// The proposal was dropped: there is no leader, a transfer is in progress, forwarding is disabled, this member was
-    /// removed, or too much is uncommitted. etcd's text is "raft proposal dropped".
+    /// The proposal was dropped: there is no leader, a transfer is in progress, or this member was removed. etcd's
+    /// text is "raft proposal dropped".
     /// </summary>
     ProposalDropped = 1,
 

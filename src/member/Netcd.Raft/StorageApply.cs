@@ -11,12 +11,11 @@ namespace Netcd.Raft;
 /// </summary>
 public sealed class StorageApply
 {
-    internal StorageApply(ulong id, ReadOnlyMemory<Entry> entries, ulong encodedBytes, ulong payloadBytes)
+    internal StorageApply(ulong id, ReadOnlyMemory<Entry> entries, ulong encodedBytes)
     {
         Id = id;
         Entries = entries;
         EncodedBytes = encodedBytes;
-        PayloadBytes = payloadBytes;
     }
 
     /// <summary>Increases by one, starting at 1, during the life of a <see cref="RaftNode"/>.</summary>
@@ -26,8 +25,6 @@ public sealed class StorageApply
     public ReadOnlyMemory<Entry> Entries { get; }
 
     internal ulong EncodedBytes { get; }
-
-    internal ulong PayloadBytes { get; }
 
     internal LogIndex LastIndex => Entries.Span[^1].Index;
 }

@@ -268,13 +268,12 @@ public sealed class RaftNodeTests
     }
 
     [Theory]
-    [InlineData(0, 1, 10, "cannot use none as id")]
-    [InlineData(ulong.MaxValue, 1, 10, "cannot use local target as id")]
-    [InlineData(1, 0, 10, "heartbeat tick must be greater than 0")]
-    [InlineData(1, 10, 10, "election tick must be greater than heartbeat tick")]
-    public void Contradictory_settings_are_refused(ulong id, int heartbeat, int election, string problem)
+    [InlineData(0, 10, "cannot use none as id")]
+    [InlineData(ulong.MaxValue, 10, "cannot use local target as id")]
+    [InlineData(1, 1, "election tick must be greater than heartbeat tick")]
+    public void Contradictory_settings_are_refused(ulong id, int election, string problem)
     {
-        var options = new RaftOptions { Id = new MemberId(id), HeartbeatTicks = heartbeat, ElectionTicks = election };
+        var options = new RaftOptions { Id = new MemberId(id), ElectionTicks = election };
         Assert.Equal(problem, options.Problem());
         Assert.Throws<ArgumentException>(() => new RaftNode(options, new LoneNode().Storage, new Prng(1)));
     }

@@ -23,7 +23,6 @@ internal sealed class RandomCluster
     private readonly List<Message> _inFlight = [];
     private readonly Dictionary<ulong, LogIndex> _reads = [];
     private readonly Action<ReadState> _readAnswered;
-    private readonly bool _checksReads;
     private readonly Sabotage _sabotage;
     private readonly int _lossPercent;
 
@@ -44,7 +43,6 @@ internal sealed class RandomCluster
         var state = new ConfState { Voters = [.. Enumerable.Range(1, voters).Select(i => new MemberId((ulong)i))] };
         var snapshot = new Snapshot(new SnapshotMetadata(start, new Term(1), state), new byte[8]);
         var options = RandomOptions();
-        _checksReads = options.ReadOnlyOption == ReadOnlyOption.Safe;
         for (var i = 0; i < MembersMax; i++)
         {
             var own = options with { Id = new MemberId((ulong)i + 1) };
@@ -424,9 +422,6 @@ internal sealed class RandomCluster
             case < 600:
                 member.Node.Campaign();
                 break;
-            case < 620:
-                member.Node.ForgetLeader();
-                break;
             case < 680:
                 member.Node.ReportUnreachable(RandomId());
                 break;
@@ -620,7 +615,7 @@ internal sealed class RandomCluster
     {
         ReadsAnswered++;
         var asked = _reads[BinaryPrimitives.ReadUInt64LittleEndian(read.Context.Span[^8..])];
-        ClusterHistory.Require(!_checksReads || read.Index >= asked, $"read at {read.Index}, committed before: {asked}");
+        ClusterHistory.Require(read.Index >= asked, $"read at {read.Index}, committed before: {asked}");
     }
 
     private RaftOptions RandomOptions()
@@ -634,13 +629,8 @@ internal sealed class RandomCluster
             CheckQuorum = checkQuorum,
             PreVote = _random.Percent(70),
             MessageSizeBytesMax = messageSize,
-            ApplyingSizeBytesMax = _random.Percent(50) ? 0 : (ulong)_random.Next(1, 300),
-            UncommittedSizeBytesMax = _random.Percent(50) ? 0 : (ulong)_random.Next(50, 1000),
             InflightMessagesMax = _random.Next(1, 16),
             InflightBytesMax = _random.Percent(50) ? 0 : messageSize + (ulong)_random.Next(500),
-            ReadOnlyOption = checkQuorum && _random.Percent(10) ? ReadOnlyOption.LeaseBased : ReadOnlyOption.Safe,
-            StepDownOnRemoval = _random.Percent(50),
-            DisableProposalForwarding = _random.Percent(20),
             JoinMessages = _random.Percent(70),
         };
     }

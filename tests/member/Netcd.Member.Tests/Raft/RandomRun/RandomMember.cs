@@ -241,9 +241,8 @@ internal sealed class RandomMember : IRaftLogger, IEntrySource
 
     public bool IsEnabled(RaftLogLevel level) => level >= RaftLogLevel.Error;
 
-    /// <summary>Members of a healthy cluster log no errors, except for this one.</summary>
-    public void Log(RaftLogLevel level, string message) =>
-        ClusterHistory.Require(message.StartsWith("ignoring MsgForgetLeader", StringComparison.Ordinal), message);
+    /// <summary>Members of a healthy cluster log no errors.</summary>
+    public void Log(RaftLogLevel level, string message) => ClusterHistory.Require(false, message);
 
     /// <summary>Checks the properties that this member must have after every step.</summary>
     public void Check()

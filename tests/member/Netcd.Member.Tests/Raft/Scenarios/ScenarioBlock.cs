@@ -1,11 +1,10 @@
 namespace Netcd.Raft.Tests.Scenarios;
 
-/// <summary>One step of a scenario file: the lines before the ruler, and the transcript expected after it.</summary>
-internal sealed record ScenarioBlock(IReadOnlyList<string> Comments, string Command, string Input, string Expected)
+/// <summary>One step of a scenario file: the lines before the ruler, without the transcript after it.</summary>
+internal sealed record ScenarioBlock(IReadOnlyList<string> Comments, string Command)
 {
     /// <summary>
-    /// Splits a file: comment lines, a command line, more input lines, a ruler of four dashes, and the transcript up
-    /// to an empty line.
+    /// Splits a file: comment lines, a command line, a ruler of four dashes, and the transcript up to an empty line.
     /// </summary>
     public static IReadOnlyList<ScenarioBlock> Parse(string text)
     {
@@ -23,11 +22,7 @@ internal sealed record ScenarioBlock(IReadOnlyList<string> Comments, string Comm
             var ruler = Array.IndexOf(lines, "----", i);
             var end = Array.IndexOf(lines, string.Empty, ruler);
             end = end < 0 ? lines.Length : end;
-            blocks.Add(new ScenarioBlock(
-                [.. comments],
-                lines[i],
-                string.Join(' ', lines[(i + 1)..ruler]),
-                string.Join('\n', lines[(ruler + 1)..end])));
+            blocks.Add(new ScenarioBlock([.. comments], lines[i]));
             comments.Clear();
             i = end - 1;
         }

@@ -103,10 +103,7 @@ internal sealed class ScenarioCluster
                 Tick(Member(arguments.First), Member(arguments.First).ElectionTicks);
                 return null;
             case "tick-heartbeat":
-                Tick(Member(arguments.First), Member(arguments.First).HeartbeatTicks);
-                return null;
-            case "forget-leader":
-                Member(arguments.First).Node.ForgetLeader();
+                Member(arguments.First).Node.Tick();
                 return null;
             case "tick":
                 Tick(Member(arguments.First), arguments.Numbers.ElementAt(1));
@@ -151,20 +148,11 @@ internal sealed class ScenarioCluster
             {
                 Id = new MemberId((ulong)_members.Count + 1),
                 ElectionTicks = 3,
-                HeartbeatTicks = 1,
                 Applied = index,
                 MessageSizeBytesMax = arguments.Number("message-size", ulong.MaxValue),
                 InflightMessagesMax = (int)arguments.Number("inflight", int.MaxValue),
-                ApplyingSizeBytesMax = arguments.Number("max-committed-size-per-ready", 0),
-                UncommittedSizeBytesMax = arguments.Number("uncommitted-size", 0),
                 CheckQuorum = arguments.Flag("checkquorum", otherwise: false),
                 PreVote = arguments.Flag("prevote", otherwise: false),
-                ReadOnlyOption = arguments.Value("read-only") == "lease-based"
-                    ? ReadOnlyOption.LeaseBased
-                    : ReadOnlyOption.Safe,
-                DisableProposalForwarding = arguments.Flag("disable-forwarding", otherwise: false),
-                DisableConfChangeValidation = arguments.Flag("disable-conf-change-validation", otherwise: false),
-                StepDownOnRemoval = arguments.Flag("step-down-on-removal", otherwise: false),
                 ApplyUnstableEntries = !isAsync,
                 JoinMessages = false,
             };

@@ -39,8 +39,6 @@ internal sealed class ScenarioMember
 
     public int ElectionTicks => _options.ElectionTicks;
 
-    public int HeartbeatTicks => _options.HeartbeatTicks;
-
     public Snapshot LastSnapshot => _storage.History[^1];
 
     public MemoryLogStorage Memory => _storage.Memory;

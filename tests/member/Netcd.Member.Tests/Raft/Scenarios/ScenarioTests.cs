@@ -6,10 +6,6 @@ namespace Netcd.Raft.Tests.Scenarios;
 /// </summary>
 public sealed class ScenarioTests
 {
-    /// <summary>The testdata directory of upstream's own interaction tests, if a copy is available.</summary>
-    private static readonly string? UpstreamDirectory =
-        Environment.GetEnvironmentVariable("NETCD_RAFT_UPSTREAM_TESTDATA");
-
     private static readonly string Directory = Environment.GetEnvironmentVariable("NETCD_RAFT_TESTDATA")
         ?? Path.Combine(AppContext.BaseDirectory, "testdata");
 
@@ -36,28 +32,5 @@ public sealed class ScenarioTests
         }
 
         Assert.Equal(text.ReplaceLineEndings("\n").TrimEnd('\n'), actual.TrimEnd('\n'));
-    }
-
-    [Fact]
-    public void Upstream_interaction_tests_give_the_same_transcripts()
-    {
-        var files = UpstreamDirectory is null ? [] : System.IO.Directory.GetFiles(UpstreamDirectory, "*.txt");
-        var failures = new List<string>();
-        foreach (var path in files.Order())
-        {
-            var cluster = new ScenarioCluster();
-            foreach (var block in ScenarioBlock.Parse(File.ReadAllText(path)))
-            {
-                var actual = cluster.Run(UpstreamCommands.Translate(block));
-                if (block.Expected != actual)
-                {
-                    failures.Add(
-                        $"{Path.GetFileName(path)}: {block.Command}\n--- expected\n{block.Expected}\n--- actual\n{actual}");
-                    break;
-                }
-            }
-        }
-
-        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
     }
 }
