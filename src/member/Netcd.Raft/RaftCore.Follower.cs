@@ -22,8 +22,7 @@ internal sealed partial class RaftCore
             return;
         }
 
-        // Without leases, any member grants a pre-vote even while the leader is well.
-        if (id.IsNone || id != _leaderOfTerm || !_options.CheckQuorum)
+        if (id.IsNone || id != _leaderOfTerm)
         {
             return;
         }

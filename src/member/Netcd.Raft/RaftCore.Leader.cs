@@ -51,10 +51,7 @@ internal sealed partial class RaftCore
         if (_electionElapsed >= _options.ElectionTicks)
         {
             _electionElapsed = 0;
-            if (_options.CheckQuorum)
-            {
-                CheckQuorum();
-            }
+            CheckQuorum();
 
             // Abandon a transfer that takes longer than an election would, so that proposals are accepted again.
             Transferee = MemberId.None;
@@ -536,7 +533,7 @@ internal sealed partial class RaftCore
     /// neither of the two had voted for a successor.
     /// </summary>
     private bool IsQuorumWith(MemberId reader) =>
-        _options.CountsReadingFollower && reader != Id && !Tracker.Config.IsJoint
+        reader != Id && !Tracker.Config.IsJoint
         && Tracker.Config.Incoming is { Count: <= 3 } voters && voters.Contains(Id) && voters.Contains(reader);
 
     private void ReleasePostponedReads()

@@ -140,11 +140,8 @@ internal sealed partial class RaftCore
     /// <summary>Returns the queued messages and read states, and starts new queues.</summary>
     public (IReadOnlyList<Message> Now, IReadOnlyList<Message> AfterAppend, IReadOnlyList<ReadState> Reads) TakeQueues()
     {
-        if (_options.JoinMessages)
-        {
-            MessageJoiner.Join(Messages);
-            MessageJoiner.Join(MessagesAfterAppend);
-        }
+        MessageJoiner.Join(Messages);
+        MessageJoiner.Join(MessagesAfterAppend);
 
         // Returned queues never change again. Empty queues are not returned, so that they can be kept.
         IReadOnlyList<Message> now = Messages.Count == 0 ? [] : Messages;
@@ -255,7 +252,7 @@ internal sealed partial class RaftCore
             // Grant no vote within an election timeout of hearing from a leader. Otherwise a member that was cut off or
             // removed would disturb a healthy cluster (thesis, section 4.2.3).
             var isTransfer = message.Context.Span.SequenceEqual(TransferContext);
-            var inLease = _options.CheckQuorum && !Leader.IsNone && _electionElapsed < _options.ElectionTicks;
+            var inLease = !Leader.IsNone && _electionElapsed < _options.ElectionTicks;
             if (inLease && !isTransfer)
             {
                 var last = Log.LastEntryId;
@@ -290,8 +287,7 @@ internal sealed partial class RaftCore
 
     private void AnswerLowerTerm(Message message)
     {
-        if ((_options.CheckQuorum || _options.PreVote)
-            && message.Type is MessageType.Heartbeat or MessageType.App)
+        if (message.Type is MessageType.Heartbeat or MessageType.App)
         {
             // This member's term may have advanced while it was cut off, and with leases and pre-votes nobody would
             // follow it. When the old leader learns the higher term, it steps down and there is an election.

@@ -25,7 +25,6 @@ namespace Netcd.Raft;
 /// </remarks>
 public sealed class RaftNode
 {
-    private readonly RaftOptions _options;
     private readonly RaftCore _core;
     private readonly RaftLogLines _logger;
     private readonly Queue<StorageAppend> _appends = new();
@@ -52,7 +51,6 @@ public sealed class RaftNode
             throw new ArgumentException(problem, nameof(options));
         }
 
-        _options = options;
         _logger = new RaftLogLines(logger);
         _core = new RaftCore(options, storage, random, _logger);
         _softState = _core.SoftState;
@@ -109,7 +107,7 @@ public sealed class RaftNode
     public bool HasReady =>
         _core.Messages.Count > 0 || _core.MessagesAfterAppend.Count > 0 || _core.ReadStates.Count > 0
         || _core.Log.Unstable.HasNextEntries || _core.Log.Unstable.NextSnapshot() is not null
-        || _core.Log.HasNextCommittedEntries(_options.ApplyUnstableEntries)
+        || _core.Log.HasNextCommittedEntries
         || HasNewHardState || _core.SoftState != _softState;
 
     private bool HasNewHardState => _core.HardState != _hardState && !_core.HardState.IsEmpty;
@@ -211,7 +209,7 @@ public sealed class RaftNode
     /// If that member leads, this one forgets it and campaigns within a few ticks instead of an election timeout. It
     /// starts with pre-votes, even if <see cref="RaftOptions.PreVote"/> is off. Voters that hear from the leader reject
     /// them as always, so a report from one member, true or not, changes nothing while a quorum has a leader. Repeated
-    /// reports are allowed. Ignored without <see cref="RaftOptions.CheckQuorum"/>.
+    /// reports are allowed.
     /// </remarks>
     public void ReportDisconnected(MemberId id) => _core.ReportDisconnected(id);
 
@@ -226,7 +224,7 @@ public sealed class RaftNode
     {
         var log = _core.Log;
         var entries = log.Unstable.NextEntries();
-        var committed = log.NextCommittedEntries(_options.ApplyUnstableEntries);
+        var committed = log.NextCommittedEntries();
         var snapshot = log.Unstable.NextSnapshot();
         var softState = _core.SoftState;
         var hardState = _core.HardState;
@@ -257,7 +255,7 @@ public sealed class RaftNode
         {
             apply = new StorageApply(++_lastApplyId, committed, EntrySizes.Encoded(committed.Span));
             _applies.Enqueue(apply);
-            log.AcceptApplying(apply.LastIndex, apply.EncodedBytes, _options.ApplyUnstableEntries);
+            log.AcceptApplying(apply.LastIndex, apply.EncodedBytes);
         }
 
         log.Unstable.AcceptInProgress();

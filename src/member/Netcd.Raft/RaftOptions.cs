@@ -32,9 +32,6 @@ public sealed record RaftOptions
     /// <summary>Maximum data of unacknowledged append messages to one follower; zero means no limit.</summary>
     public ulong InflightBytesMax { get; init; }
 
-    /// <summary>Whether a leader steps down if it has not heard from a quorum for an election timeout.</summary>
-    public bool CheckQuorum { get; init; } = true;
-
     /// <summary>
     /// Whether a member first asks for votes in a future term, before it disturbs the cluster with that term.
     /// </summary>
@@ -42,25 +39,6 @@ public sealed record RaftOptions
 
     /// <summary>Whether this member campaigns only after the others have had their time to do so.</summary>
     public bool CampaignsLast { get; init; }
-
-    /// <summary>
-    /// Whether a leader answers a follower's read at once if the two are a quorum. If off, it sends heartbeats first,
-    /// as upstream does.
-    /// </summary>
-    public bool CountsReadingFollower { get; init; }
-
-    /// <summary>
-    /// Whether committed entries may be handed out before they are durable here. For drivers that persist a bundle
-    /// before they apply it; a server with a separate log writer leaves it off.
-    /// </summary>
-    public bool ApplyUnstableEntries { get; init; }
-
-    /// <summary>
-    /// Whether messages are left out of a bundle if a later one to the same member makes them redundant: a commit index
-    /// that the next entries also have, and all but the last acknowledgement. If off, messages appear as upstream sends
-    /// them.
-    /// </summary>
-    public bool JoinMessages { get; init; } = true;
 
     /// <summary>Set if the log has lost entries that this member may have acknowledged.</summary>
     public LostEntries? LostEntries { get; init; }

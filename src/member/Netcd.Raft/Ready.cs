@@ -6,7 +6,7 @@ namespace Netcd.Raft;
 /// The work that the state machine has to hand out, returned by <see cref="RaftNode.TakeReady"/>. Its parts do not wait
 /// for each other, except as stated here: <see cref="Messages"/> may be sent at once, before anything is durable;
 /// <see cref="Append"/> goes to the log writer; <see cref="Apply"/> goes to the applier and has only entries that are
-/// durable here (unless <see cref="RaftOptions.ApplyUnstableEntries"/>). Several bundles may be in progress at once.
+/// durable here. Several bundles may be in progress at once.
 /// </summary>
 public sealed class Ready
 {

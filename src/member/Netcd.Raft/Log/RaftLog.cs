@@ -133,16 +133,16 @@ internal sealed class RaftLog
     }
 
     /// <summary>Returns committed entries to be applied, within the byte limit; empty if there are none.</summary>
-    public ReadOnlyMemory<Entry> NextCommittedEntries(bool allowUnstable)
+    public ReadOnlyMemory<Entry> NextCommittedEntries()
     {
-        if (!HasNextCommittedEntries(allowUnstable))
+        if (!HasNextCommittedEntries)
         {
             return default;
         }
 
         Invariant.Check(_applyingBytes < _applyingBytesMax);
         var budget = _applyingBytesMax - _applyingBytes;
-        var read = TrySliceToApply(Applying.Next, AppliableIndex(allowUnstable).Next, budget, out var entries);
+        var read = TrySliceToApply(Applying.Next, AppliableIndex.Next, budget, out var entries);
         Invariant.Check(read, $"committed entries from {Applying.Next} are compacted before they were applied");
         return entries;
     }
@@ -150,18 +150,17 @@ internal sealed class RaftLog
     /// <summary>
     /// Whether there are such entries. There are none while a snapshot waits, because it is applied first.
     /// </summary>
-    public bool HasNextCommittedEntries(bool allowUnstable) =>
-        !_applyingPaused && !HasPendingSnapshot && Applying < AppliableIndex(allowUnstable);
+    public bool HasNextCommittedEntries => !_applyingPaused && !HasPendingSnapshot && Applying < AppliableIndex;
 
     /// <summary>
     /// Notes that entries were handed out. Pauses if they reach the limit, or if the limit has cut them.
     /// </summary>
-    public void AcceptApplying(LogIndex index, ulong encodedBytes, bool allowUnstable)
+    public void AcceptApplying(LogIndex index, ulong encodedBytes)
     {
         Invariant.Check(index > Applying && index <= Committed, $"applying({index}), committed({Committed})");
         Applying = index;
         _applyingBytes += encodedBytes;
-        _applyingPaused = _applyingBytes >= _applyingBytesMax || index < AppliableIndex(allowUnstable);
+        _applyingPaused = _applyingBytes >= _applyingBytesMax || index < AppliableIndex;
     }
 
     public void AppliedTo(LogIndex index, ulong encodedBytes)
@@ -356,6 +355,6 @@ internal sealed class RaftLog
         return entries.Length;
     }
 
-    private LogIndex AppliableIndex(bool allowUnstable) =>
-        allowUnstable ? Committed : LogIndex.Min(Committed, Unstable.Offset.Previous);
+    /// <summary>The last entry that is committed and also durable here.</summary>
+    private LogIndex AppliableIndex => LogIndex.Min(Committed, Unstable.Offset.Previous);
 }

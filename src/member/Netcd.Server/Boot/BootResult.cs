@@ -61,7 +61,6 @@ internal sealed record BootResult(
                 Id = MemberId,
                 ElectionTicks = options.ElectionTicks,
                 PreVote = options.PreVote,
-                CountsReadingFollower = true,
                 CampaignsLast = options.LeaderPriority < 0 || Parts.State.LacksDatabase,
                 Applied = Snapshot.Metadata.Index,
                 LostEntries = LostEntries,

@@ -22,7 +22,7 @@ public sealed class HostileMessageTests
         var options = new RaftOptions { Id = new MemberId(1) };
         for (var round = 0L; round < thousands * 1000L / MessagesPerMember; round++)
         {
-            var plain = random.Percent(50) ? options : options with { CheckQuorum = false, PreVote = false };
+            var plain = random.Percent(50) ? options : options with { PreVote = false };
             var lone = random.Percent(50) ? LoneNode.Leader(options: plain) : new LoneNode(options: plain);
             for (var i = 0; i < MessagesPerMember; i++)
             {

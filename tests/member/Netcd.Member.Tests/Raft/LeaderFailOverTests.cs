@@ -42,9 +42,8 @@ public sealed class LeaderFailOverTests(ITestOutputHelper output)
     [InlineData(true, 2)]
     public void Member_that_campaigns_last_hurries_after_a_hopeless_candidate_unless_its_leader_is_still_there(bool hearsLeader, int timeouts)
     {
-        var options = new RaftOptions { Id = new MemberId(1), CheckQuorum = false, PreVote = true, CampaignsLast = true };
+        var options = new RaftOptions { Id = new MemberId(1), PreVote = true, CampaignsLast = true };
         var lone = new LoneNode(logTerms: [1], hardState: new(new Term(1), default, default), options: options);
-        lone.Step(2, MessageType.Heartbeat);
         lone.Step(3, MessageType.PreVote, new Message { Type = MessageType.PreVote, Term = new Term(2) });
         if (hearsLeader)
         {

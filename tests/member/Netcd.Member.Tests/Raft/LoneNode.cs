@@ -27,7 +27,7 @@ internal sealed class LoneNode
             .Select((term, i) => new Entry(new Term(term), new LogIndex((ulong)i + 1), EntryType.Normal, default));
         Memory.Append(entries.ToArray());
         Memory.SetHardState(hardState);
-        options ??= new RaftOptions { Id = new MemberId(1), CheckQuorum = false, PreVote = false };
+        options ??= new RaftOptions { Id = new MemberId(1), PreVote = false };
         Node = new RaftNode(options with { Id = new MemberId((ulong)id) }, Storage, new Prng(seed), logger);
     }
 

@@ -126,7 +126,6 @@ public sealed class LostEntriesTests
         new RaftOptions
         {
             Id = new MemberId(1),
-            CheckQuorum = false,
             PreVote = false,
             Applied = new LogIndex(2),
             LostEntries = isEndKnown ? new LostEntries(new Term(3), new LogIndex(6)) : LostEntries.Unknown,

@@ -340,7 +340,7 @@ public sealed class PaperTests
         ];
         foreach (var terms in followers)
         {
-            var options = new RaftOptions { Id = new MemberId(1), CheckQuorum = false, PreVote = false };
+            var options = new RaftOptions { Id = new MemberId(1), PreVote = false };
             var leader = new LoneNode(3, leaderTerms, new HardState(new Term(7), default, default), options);
             var follower = new LoneNode(3, terms, new HardState(new Term(7), default, default), options, id: 2);
             leader.Node.Campaign();

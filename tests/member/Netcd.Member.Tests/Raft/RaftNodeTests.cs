@@ -250,7 +250,8 @@ public sealed class RaftNodeTests
         Assert.Equal(new Netcd.Raft.Elections.LostEntries(new Term(1), new LogIndex(2), IsReported: true), lone.Node.LostEntries);
         Assert.Empty(lone.Drain());
 
-        // Member 3 lacks the entries too. With this vote it would become leader and replace them.
+        // The lease ends. Member 3 lacks the entries too. With this vote it would become leader and replace them.
+        lone.Tick(10);
         var vote = new Message { Type = MessageType.Vote, Term = new Term(2) };
         lone.Step(3, MessageType.Vote, vote);
         Assert.True(Assert.Single(lone.Drain()).Reject);
@@ -259,6 +260,7 @@ public sealed class RaftNodeTests
         Assert.Equal(RaftRole.Follower, lone.Node.Role);
 
         lone.Step(2, MessageType.App, Append(3, Of(1, 1), Of(1, 2)) with { Commit = new LogIndex(2) });
+        lone.Tick(10);
         lone.Drain();
         lone.Step(3, MessageType.Vote, new Message
         {

@@ -76,7 +76,7 @@ public sealed class ReadingFollowerTests
         var storage = new MemoryLogStorage();
         storage.ApplySnapshot(new Snapshot(new SnapshotMetadata(new LogIndex(5), new Term(1), configuration), default));
         storage.SetHardState(new HardState(new Term(1), MemberId.None, new LogIndex(5)));
-        var options = new RaftOptions { Id = new MemberId(id), Applied = new LogIndex(5), PreVote = false, CountsReadingFollower = true };
+        var options = new RaftOptions { Id = new MemberId(id), Applied = new LogIndex(5), PreVote = false };
         return new RaftNode(options, storage, new Prng(1));
     }
 }

@@ -422,6 +422,9 @@ internal sealed class RandomCluster
             case < 600:
                 member.Node.Campaign();
                 break;
+            case < 620:
+                CutOffLeader();
+                break;
             case < 680:
                 member.Node.ReportUnreachable(RandomId());
                 break;
@@ -467,6 +470,23 @@ internal sealed class RandomCluster
             Crash(_members[(int)leader.Id.Value - 1]);
             ReportDisconnected(leader.Id, percent: 90);
         }
+    }
+
+    /// <summary>Cuts the leader's links and reports it as dead, so that it still leads when it is replaced.</summary>
+    private void CutOffLeader()
+    {
+        if (Leader() is not { } leader)
+        {
+            return;
+        }
+
+        Array.Clear(_cut);
+        foreach (var member in _members)
+        {
+            _cut[leader.Id.Value, member.Id.Value] = _cut[member.Id.Value, leader.Id.Value] = true;
+        }
+
+        ReportDisconnected(leader.Id, percent: 100);
     }
 
     private void ReportDisconnected(MemberId id, int percent)
@@ -620,18 +640,15 @@ internal sealed class RandomCluster
 
     private RaftOptions RandomOptions()
     {
-        var checkQuorum = _random.Percent(70);
         var messageSize = (ulong)_random.Next(1, 300);
         return new RaftOptions
         {
             Id = new MemberId(1),
             ElectionTicks = _random.Next(3, 10),
-            CheckQuorum = checkQuorum,
             PreVote = _random.Percent(70),
             MessageSizeBytesMax = messageSize,
             InflightMessagesMax = _random.Next(1, 16),
             InflightBytesMax = _random.Percent(50) ? 0 : messageSize + (ulong)_random.Next(500),
-            JoinMessages = _random.Percent(70),
         };
     }
 

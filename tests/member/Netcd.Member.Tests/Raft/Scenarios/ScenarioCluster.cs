@@ -105,6 +105,14 @@ internal sealed class ScenarioCluster
             case "tick-heartbeat":
                 Member(arguments.First).Node.Tick();
                 return null;
+            case "end-lease":
+                foreach (var member in arguments.Numbers.Select(Member))
+                {
+                    member.Node.Core.SetRandomizedElectionTicks(member.ElectionTicks + 1);
+                    Tick(member, member.ElectionTicks);
+                }
+
+                return null;
             case "tick":
                 Tick(Member(arguments.First), arguments.Numbers.ElementAt(1));
                 return null;
@@ -151,10 +159,7 @@ internal sealed class ScenarioCluster
                 Applied = index,
                 MessageSizeBytesMax = arguments.Number("message-size", ulong.MaxValue),
                 InflightMessagesMax = (int)arguments.Number("inflight", int.MaxValue),
-                CheckQuorum = arguments.Flag("checkquorum", otherwise: false),
                 PreVote = arguments.Flag("prevote", otherwise: false),
-                ApplyUnstableEntries = !isAsync,
-                JoinMessages = false,
             };
             _members.Add(new ScenarioMember(options, snapshot, isAsync, _transcript));
         }
