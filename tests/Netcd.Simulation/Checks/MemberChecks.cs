@@ -27,6 +27,7 @@ internal sealed class MemberChecks(World world, Prng prng)
     {
         new RaftRules(world).Start();
         new RewriteBudget(world).Start();
+        new TrafficBudget(world).Start();
         new StateChecks(world).Start();
         _defragmentations.Start();
         _handOvers.Start();

@@ -14,7 +14,7 @@ namespace Netcd.Simulation.Clients;
 /// The clients' work after the faults: all calls end, short leases expire, every member serves a write and a read, and
 /// every watcher catches up. A step that never succeeds fails the run by its time limit.
 /// </summary>
-internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOperations upkeep, List<WatchingClient> watching)
+internal sealed class LastRound(ClientSide side, KeyRequests requests, LeaseOperations leases, UpkeepOperations upkeep, List<WatchingClient> watching)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -25,16 +25,10 @@ internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOpe
 
     public async Task RunAsync()
     {
-        await UntilAsync(() => side.Running > 0 ? "the clients' last operations" : null);
-        var convergence = new Convergence(side.World);
-        await UntilAsync(() => convergence.IsReached() ? null : $"convergence: {convergence.Describe()}", convergence.WaitAsync);
-        await UntilAsync(
-            () => side.Model.Now.Has(AlarmType.Corrupt) ? "the end of an alarm"
-                : side.Model.Leases.At(side.Model.Index).FirstOrDefault(static lease => lease.TtlSeconds <= LeaseOperations.ShortSecondsMax) is { } lease
-                    ? $"the end of lease {lease.Id}, which nobody renews"
-                    : null,
-            () => upkeep.DisarmAsync(new SimClient(side, side.Root)));
-        await upkeep.DisarmAsync(new SimClient(side, side.Root));
+        await SettleAsync();
+        _unfinished = static () => "the end of a lease under faults that do not change";
+        await new SteadyDisks(side, requests, leases, new Prng(~side.World.Seed + 5)).RunAsync();
+        await SettleAsync();
         await Task.WhenAll(side.Serving.Select(ServeAsync));
         await UntilAsync(() => watching.Select(static client => client.FindUnfinished()).ToList().Find(static what => what is not null));
         watching.ForEach(static client => client.Close());
@@ -46,6 +40,20 @@ internal sealed class LastRound(ClientSide side, KeyRequests requests, UpkeepOpe
         await new WipedFoundersCheck(side.World, new Prng(side.World.Seed + 2)).RunAsync();
         _unfinished = static () => "the exit of a voter that has lost its data";
         await new EmptiedVoterCheck(side.World, new Prng(side.World.Seed + 3)).RunAsync();
+    }
+
+    private async Task SettleAsync()
+    {
+        await UntilAsync(() => side.Running > 0 ? "the clients' last operations" : null);
+        var convergence = new Convergence(side.World);
+        await UntilAsync(() => convergence.IsReached() ? null : $"convergence: {convergence.Describe()}", convergence.WaitAsync);
+        await UntilAsync(
+            () => side.Model.Now.Has(AlarmType.Corrupt) ? "the end of an alarm"
+                : side.Model.Leases.At(side.Model.Index).FirstOrDefault(static lease => lease.TtlSeconds <= LeaseOperations.ShortSecondsMax) is { } lease
+                    ? $"the end of lease {lease.Id}, which nobody renews"
+                    : null,
+            () => upkeep.DisarmAsync(new SimClient(side, side.Root)));
+        await upkeep.DisarmAsync(new SimClient(side, side.Root));
     }
 
     private async Task UntilAsync(Func<string?> findUnfinished, Func<Task>? help = null)

@@ -42,7 +42,7 @@ internal sealed class Workload
         _upkeep = new UpkeepOperations(_side, _requests);
         _backups = new BackupOperations(_side);
         _downgrades = new DowngradeOperations(_side);
-        _last = new LastRound(_side, _requests, _upkeep, _watching);
+        _last = new LastRound(_side, _requests, _leases, _upkeep, _watching);
     }
 
     private Prng Prng => _side.Prng;

@@ -23,10 +23,14 @@ internal sealed class SimLink(World world, string name, TimeSpan latency)
     /// <summary>How many of Raft's messages are lost, repeated and late.</summary>
     public (int Lost, int Repeated, int Late) Percents { get; private set; }
 
+    /// <summary>Counts the reasons for which a leader may have to send entries this way again.</summary>
+    public int Losses { get; set; }
+
     public override string ToString() => name;
 
     public void Disturb(FaultKind kind, Prng prng)
     {
+        Losses++;
         IsCut |= kind == FaultKind.Partition;
         IsResetting |= kind == FaultKind.Reset;
         if (kind == FaultKind.SlowLink)

@@ -60,7 +60,15 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
 
         public bool IsRemoved(MemberId id) => host.IsRemoved(id);
 
-        public void ReportUnreachable(MemberId id) => host.ReportUnreachable(id);
+        public void ReportUnreachable(MemberId id)
+        {
+            if (MachineOf(id) is { } to)
+            {
+                network.Link(run.Machine, to).Losses++;
+            }
+
+            host.ReportUnreachable(id);
+        }
 
         public void ReportSnapshot(MemberId id, SnapshotDelivery status) => host.ReportSnapshot(id, status);
 
@@ -74,7 +82,7 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
 
         public PeerMessageResult Receive(Message message)
         {
-            var percents = PercentsOf(message.From);
+            var link = MachineOf(message.From) is { } from ? network.Link(from, run.Machine) : null;
             if (message.Type == MessageType.Snap)
             {
                 // It has a request of its own, and belongs to a file.
@@ -82,9 +90,10 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
                 network.World.Landmarks.Reach(run, Landmarks.SnapshotArrives);
                 run.SnapshotAt = network.World.Now;
             }
-            else if (percents != default)
+            else if (link is { Percents: var percents } && percents != default)
             {
                 var prng = network.Prng;
+                link.Losses++;
                 if (prng.Percent(percents.Lost))
                 {
                     return PeerMessageResult.Accepted;
@@ -116,18 +125,18 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
             return host.Receive(message);
         }
 
-        private (int Lost, int Repeated, int Late) PercentsOf(MemberId from)
+        private Machine? MachineOf(MemberId id)
         {
             var machines = network.World.Cluster.Machines;
             for (var i = 0; i < machines.Count; i++)
             {
-                if (machines[i].Id == from)
+                if (machines[i].Id == id)
                 {
-                    return network.Link(machines[i], run.Machine).Percents;
+                    return machines[i];
                 }
             }
 
-            return default;
+            return null;
         }
     }
 }

@@ -225,6 +225,21 @@ public enum Plant
     /// <summary>A leader whose disk hangs keeps the lead.</summary>
     HungLeaderStays,
 
+    /// <summary>A leader repeats its probe with all entries for each answer to a heartbeat.</summary>
+    ProbeRepeatsEntries,
+
+    /// <summary>Raft stands still during a long write, so renewals get no answer.</summary>
+    StallStopsRenewals,
+
+    /// <summary>The time in which a leader stood still counts against leases.</summary>
+    PauseCountsAgainstLeases,
+
+    /// <summary>The time of leases stands still for most of each tick.</summary>
+    LeaseClockRunsSlow,
+
+    /// <summary>A member with a slow disk never declines the lead, and no pause follows an attempt.</summary>
+    SlowMemberTakesLead,
+
     // Damaged databases.
 
     /// <summary>A start does not compare the records with the seal, so it takes damaged ones for sound.</summary>

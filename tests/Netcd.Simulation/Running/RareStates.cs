@@ -22,11 +22,12 @@ internal static class RareStates
     public const string ChangeInQuarantine = "changes of members in quarantine";
     public const string SnapshotInQuarantine = "snapshots that arrive in quarantine";
     public const string FailedDiskRestart = "restarts after a failure of the disk";
+    public const string SteadyFaults = "faults that do not change";
 
     private static readonly string[] Required =
     [
         SoundAgain, SecondDamage, LongLife, OneSoundMember, DamagedOnlyVoter, UncheckedMajority, TwoInQuarantine, LeaderInQuarantine,
-        ChangeInQuarantine, SnapshotInQuarantine, FailedDiskRestart,
+        ChangeInQuarantine, SnapshotInQuarantine, FailedDiskRestart, SteadyFaults,
         "repairs", "crashes planned in a repair", "unreadable blocks of databases", "damages beneath the cache", "flipped bits without checksums",
         "damaged old segments", "damaged last segments", "damaged snapshot files", "damaged lengths", "lost sectors", "checked votes after damage",
         "starts from a checkpoint during a compaction", "checkpoints spoiled", "entries that failed halfway", "voters on an empty disk",

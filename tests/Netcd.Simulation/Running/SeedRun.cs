@@ -88,7 +88,7 @@ internal sealed class SeedRun(World world, CapturedPool pool)
         {
             FailUnlessOperatorIsNeeded("repair", convergence);
         }
-        else if (!Await("progress", workload.FinishAsync))
+        else if (!Await("progress", workload.FinishAsync, 2 * ConvergenceMax))
         {
             FailLate("progress", workload.DescribeUnfinished());
         }

@@ -49,19 +49,24 @@ internal static class LeadPolicy
             .OrderBy(static voter => (voter.Tries, voter.Standing?.Declines != false, !(voter.Took < KeepUpTime)))
             .ThenByDescending(static voter => voter.Standing?.Priority).FirstOrDefault();
 
-        // An election needs votes on disk. Of a voter that is out of reach, or waits for this disk, nothing is known.
-        var votes = candidates.Count(static voter => voter.Took is not null || !voter.IsConnected || voter.NeedsDisk);
-        var isElectable = reason != HungDisk || votes > view.Voters.Count / 2;
+        var lacksEvidence = reason is Priority or SlowDisk && candidates.Count > 0 && view.Ages.Timed > EvidenceAgeMax;
+        if (reason == HungDisk)
+        {
+            // An election needs votes on disk within its timeout. Nothing is known of a voter that is out of reach, or
+            // waits for this disk.
+            bool HaveVoted(double within) => view.Voters.Count / 2
+                < candidates.Count(voter => voter.Took < within || !voter.IsConnected || voter.NeedsDisk);
+            best = HaveVoted(within: 1) ? best : null;
 
-        // Disks on shared storage stall together, so only an entry from the middle of a stall counts. If all followers
-        // were late with it, they may have recovered since.
-        var lacksEvidence = reason == HungDisk
-            ? view.OwnTook - view.Ages.Timed < 0.9 * StallTime
-                || (best is null && isElectable && candidates.Min(static voter => voter.Took) > KeepUpTime)
-            : reason is Priority or SlowDisk && candidates.Count > 0 && view.Ages.Timed > EvidenceAgeMax;
+            // Disks on shared storage stall together, so only an entry from the middle of a stall counts. Followers
+            // that were late with it may have recovered since.
+            lacksEvidence = view.OwnTook - view.Ages.Timed < 0.9 * StallTime
+                || (best is null && view.Ages.Timed > HungTimeIfDeclined && HaveVoted(double.MaxValue));
+        }
+
         return MustWait(reason, view) ? (Move.Wait, default)
             : lacksEvidence ? (Move.TimeAnEntry, default)
-            : best is not null && isElectable ? (Move.Transfer, best.Id)
+            : best is not null ? (Move.Transfer, best.Id)
             : (view.AwaitsAnswers && reason != Stop ? Move.Wait : Move.NoSuccessor, default);
     }
 

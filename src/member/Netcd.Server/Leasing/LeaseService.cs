@@ -110,7 +110,8 @@ internal sealed class LeaseService(
 
     private static bool IsAnswer(PeerLeaseRenewal renewal) => renewal.Refusal is Refusal.None or Refusal.LeaseNotFound;
 
-    private bool MayRenewNow(LeaseId lease) => host.IsCaughtUp || (RenewsFast && Stays(lease));
+    // Without the gate, etcd waits for its applier too. But it knows of no commit that its own disk lacks.
+    private bool MayRenewNow(LeaseId lease) => host.IsCaughtUp || ((RenewsFast || host.IsDiskBehind) && Stays(lease));
 
     // An answer must not overtake a committed revocation or grant of its lease. The lessor is asked last: otherwise a
     // revocation could be applied between the checks, and hide the grant that follows it.

@@ -71,6 +71,44 @@ internal sealed class LeaseOperations(ClientSide side, KeyRequests requests)
         }
     }
 
+    /// <summary>Renews leases on one stream. True if all were renewed.</summary>
+    public async Task<bool> RenewAsync(SimClient client, List<long> ids, MemberLink? link = null, TimeSpan? patience = null)
+    {
+        var mayBeStale = side.Leases.HasDeposedLeader();
+        var call = client.NewCall(new LeaseKeepAliveRequest(), link: link);
+        call.Patience = patience ?? call.Patience ?? Prng.WildTime(500, 10_000);
+        call.Pace = patience is null ? call.Pace : ReadPace.Fast;
+        var sent = ids.ConvertAll(id => side.Encoded(side.NewCall(call.Caller, call.Link, new LeaseKeepAliveRequest { ID = id })));
+        var (answered, renewed) = (0, 0);
+        var stream = new SimStreamCall(side.Network, call, message =>
+        {
+            var response = LeaseKeepAliveResponse.Parser.ParseFrom(message.Bytes);
+            side.Judge.Require(answered < sent.Count, call, "has more answers than requests");
+            if (answered < sent.Count && sent[answered++] is var request && side.Judge.Screen(Admitted(request, call), Status.OK, response.Header))
+            {
+                side.Leases.CheckRenewal(request, response, mayBeStale);
+                renewed += response.TTL > 0 ? 1 : 0;
+            }
+        });
+        sent.ForEach(stream.Send);
+        stream.HalfClose();
+        await call.Ended;
+        if (call.Status is { IsOK: true })
+        {
+            side.Judge.Require(answered == sent.Count, call, "has ended before its last answer");
+        }
+        else
+        {
+            // Any of the requests may have ended the stream.
+            var culprit = sent.Skip(answered).FirstOrDefault(request =>
+                side.Model.AnySince(call.LocalIndex, moment => side.Judge.RefusalAt(moment, request) == call.Status)) ?? call;
+            var status = call.Status ?? ClientCall.Lost;
+            side.Judge.Require(!side.Judge.Screen(Admitted(culprit, call), status, null), call, $"etcd would not answer \"{status.Message}\"");
+        }
+
+        return renewed == ids.Count;
+    }
+
     private async Task HoldOneAsync(SimClient client)
     {
         var ttl = Prng.Percent(15) ? LongSeconds : Prng.Wild(0, ShortSecondsMax);
@@ -125,39 +163,6 @@ internal sealed class LeaseOperations(ClientSide side, KeyRequests requests)
         if (await side.CallAsync(call))
         {
             side.Leases.CheckTimes(call, call.Response<LeaseTimeToLiveResponse>(), mayBeStale);
-        }
-    }
-
-    private async Task RenewAsync(SimClient client, List<long> ids, MemberLink? link = null)
-    {
-        var mayBeStale = side.Leases.HasDeposedLeader();
-        var call = client.NewCall(new LeaseKeepAliveRequest(), link: link);
-        call.Patience ??= Prng.WildTime(500, 10_000);
-        var sent = ids.ConvertAll(id => side.Encoded(side.NewCall(call.Caller, call.Link, new LeaseKeepAliveRequest { ID = id })));
-        var answered = 0;
-        var stream = new SimStreamCall(side.Network, call, message =>
-        {
-            var response = LeaseKeepAliveResponse.Parser.ParseFrom(message.Bytes);
-            side.Judge.Require(answered < sent.Count, call, "has more answers than requests");
-            if (answered < sent.Count && sent[answered++] is var request && side.Judge.Screen(Admitted(request, call), Status.OK, response.Header))
-            {
-                side.Leases.CheckRenewal(request, response, mayBeStale);
-            }
-        });
-        sent.ForEach(stream.Send);
-        stream.HalfClose();
-        await call.Ended;
-        if (call.Status is { IsOK: true })
-        {
-            side.Judge.Require(answered == sent.Count, call, "has ended before its last answer");
-        }
-        else
-        {
-            // Any of the requests may have ended the stream.
-            var culprit = sent.Skip(answered).FirstOrDefault(request =>
-                side.Model.AnySince(call.LocalIndex, moment => side.Judge.RefusalAt(moment, request) == call.Status)) ?? call;
-            var status = call.Status ?? ClientCall.Lost;
-            side.Judge.Require(!side.Judge.Screen(Admitted(culprit, call), status, null), call, $"etcd would not answer \"{status.Message}\"");
         }
     }
 

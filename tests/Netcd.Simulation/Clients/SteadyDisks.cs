@@ -1,0 +1,129 @@
+using Google.Protobuf;
+using Netcd.Base;
+using Netcd.Proto.EtcdServer;
+using Netcd.Simulation.Clients.Operations;
+using Netcd.Simulation.Clients.Transport;
+using Netcd.Simulation.Cluster;
+using Netcd.Simulation.Running;
+
+namespace Netcd.Simulation.Clients;
+
+/// <summary>
+/// Checks progress under faults that no longer change. For a while each disk is sound, slow or hung, or all processes pause. One
+/// client writes, one renews a lease, and another lease is left alone.
+/// </summary>
+internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOperations leases, Prng prng)
+{
+    private const long TtlSeconds = LeaseOperations.ShortSecondsMax;
+
+    private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(TtlSeconds);
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan QuickDisk = TimeSpan.FromMilliseconds(100);
+
+    // A new leader extends a lease by two election timeouts. The rest is for its first entry and for the revocation.
+    private static readonly TimeSpan EndMax = Ttl + TimeSpan.FromSeconds(2 + 2);
+
+    private readonly SimClient _client = new(side, side.Root);
+    private readonly HashSet<Term> _terms = [];
+    private List<MemberLink> _voters = [];
+    private TimeSpan _renewedAt;
+    private TimeSpan _expiringSince;
+    private bool _mayRenewalsWait;
+
+    private World World => side.World;
+
+    public async Task RunAsync()
+    {
+        // An alarm refuses revocations, and a quarantine is a fault that changes.
+        var percent = World.Setup.Has(Theme.Disks) || World.Setup.Has(Theme.Leases) || World.Setup.LeaderPriorities.Count > 1 ? 80 : 10;
+        _voters = side.Serving.FindAll(link => side.Model.Now.Members.Find(link.Id) is { IsVoter: true });
+        if (!prng.Percent(percent) || side.Judge.IsQuotaSmall || World.Setup.DamagesDatabase || _voters.Count == 0)
+        {
+            return;
+        }
+
+        var (renewed, abandoned) = (await leases.GrantAsync(_client, TtlSeconds), await leases.GrantAsync(_client, TtlSeconds));
+        if (renewed == 0 || abandoned == 0 || !await leases.RenewAsync(_client, [renewed], _voters[0], Ttl / 6))
+        {
+            return;
+        }
+
+        World.Tally.Add(RareStates.SteadyFaults);
+        (_renewedAt, _expiringSince) = (World.Now, World.Now);
+        var paces = _voters.ConvertAll(static link => link.Run.Process.Pace);
+        var end = World.Now + prng.WildTime(15_000, 40_000);
+        Begin(end);
+        await WorkAsync(renewed, abandoned, () => World.Now < end);
+
+        // Each voter may lead once and turn out to be slow, and a priority may move the lead before and after that.
+        if (_terms.Count > _voters.Count + 2)
+        {
+            World.Fail("lead settles", $"{_terms.Count} terms had a leader, although the disks did not change");
+        }
+
+        World.Trace.Note($"the disks are sound again");
+        _voters.Zip(paces).ToList().ForEach(static one => one.First.Run.Process.Pace = one.Second);
+        await WorkAsync(renewed, abandoned, () => World.Now < end + Ttl / 2 || side.Model.Leases.Live(abandoned) is not null);
+    }
+
+    private void Begin(TimeSpan end)
+    {
+        // As in etcd, a renewal after a checkpoint needs an entry.
+        _mayRenewalsWait = World.Setup.Options.LeaseCheckpoints;
+        var forAll = prng.Next(8);
+        foreach (var run in _voters.Select(static link => link.Run))
+        {
+            var kind = forAll < 3 ? forAll : prng.Pick([1, 2, 2, 3, 3, 3]);
+            if (kind == 0)
+            {
+                _mayRenewalsWait = true;
+                run.Process.Pause(2 * Ttl, stopsClock: false);
+            }
+
+            run.Process.DiskHangsUntil = kind == 1 ? end : TimeSpan.Zero;
+            run.Process.Pace = kind == 2 ? run.Process.Pace with { Disk = prng.WildTime(20, 1500) } : run.Process.Pace;
+            World.Trace.Note($"fault: {run.Machine.Name} {(kind == 0 ? "pauses" : kind == 1 ? "has a hung disk" : Paces.Describe(run.Process.Pace))}");
+        }
+    }
+
+    private async Task WorkAsync(long renewed, long abandoned, Func<bool> goesOn)
+    {
+        while (goesOn() && World.Failure is null)
+        {
+            side.Judge.Disturb();
+            side.Start(async () => _renewedAt = await leases.RenewAsync(_client, [renewed], prng.Pick(_voters), Ttl / 2) ? World.Now : _renewedAt);
+            var put = side.NewCall(side.Root, prng.Pick(_voters), new PutRequest { Key = requests.Key(), Value = ByteString.CopyFromUtf8("v") });
+            side.Start(() => side.WriteAsync(put));
+            await World.DelayAsync(Step);
+            Look(renewed, abandoned);
+        }
+    }
+
+    private void Look(long renewed, long abandoned)
+    {
+        var runs = _voters.ConvertAll(static link => link.Run).FindAll(static run => run.IsOpen);
+        var leader = runs.FindAll(static run => run.Member.Leader == run.Member.Id).MaxBy(static run => run.Member.Term);
+        if (leader is null || _terms.Add(leader.Member.Term) || !IsQuick(leader) || runs.Count(IsQuick) <= _voters.Count / 2)
+        {
+            _expiringSince = World.Now;
+        }
+
+        // A member that has too many unwritten entries stands still, and so does each candidate until its vote is on disk.
+        _mayRenewalsWait |= runs.Exists(static run => run.Member.RaftLoop.Writes.IsFull);
+        if (side.Model.Leases.Live(renewed) is null && !World.Setup.Options.LeaseCheckpoints)
+        {
+            World.Fail("renewed lease", $"lease {renewed} has ended, although a client renewed it every {Step.TotalSeconds} s");
+        }
+        else if (World.Now - _renewedAt > Ttl && !_mayRenewalsWait)
+        {
+            World.Fail("renewed lease", $"no renewal of lease {renewed} was answered since {_renewedAt}, so a client would give it up");
+        }
+        else if (side.Model.Leases.Live(abandoned) is not null && World.Now - _expiringSince > EndMax)
+        {
+            World.Fail("abandoned lease", $"lease {abandoned} still lives, although one leader could write since {_expiringSince}");
+        }
+    }
+
+    private bool IsQuick(MemberRun run) =>
+        run.Process is var process && process.Pace.Disk <= QuickDisk && process.DiskHangsUntil <= World.Now && process.PausedUntil <= World.Now;
+}
