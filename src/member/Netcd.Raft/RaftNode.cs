@@ -321,7 +321,7 @@ public sealed class RaftNode
 
     /// <summary>Whether this leader must read its disk before it can send a member what that lacks.</summary>
     public bool NeedsDiskFor(MemberId id) => _core.Tracker.Progress.TryGet(id, out var progress)
-        && (progress.State == Tracker.ProgressState.Snapshot || (!progress.IsPaused && progress.Next <= LastIndex));
+        && (progress.State == Tracker.ProgressState.Snapshot || (!progress.IsPaused && progress.Next <= AppliedIndex));
 
     /// <summary>The last entry that any other voter is known to have; zero unless this member leads.</summary>
     public LogIndex FurthestMatch()

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Netcd.Base;
 using Netcd.Proto.EtcdServer;
+using Netcd.Server.Leading;
 using Netcd.Simulation.Clients.Operations;
 using Netcd.Simulation.Clients.Transport;
 using Netcd.Simulation.Cluster;
@@ -9,8 +10,8 @@ using Netcd.Simulation.Running;
 namespace Netcd.Simulation.Clients;
 
 /// <summary>
-/// Checks progress under faults that no longer change. For a while each disk is sound, slow or hung, or all processes pause. One
-/// client writes, one renews a lease, and another lease is left alone.
+/// Checks progress under faults that no longer change. For a while each disk is sound, slow or hung, or leading makes a disk slow, or
+/// all processes pause. One client writes, one renews a lease, and another lease is left alone.
 /// </summary>
 internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOperations leases, Prng prng)
 {
@@ -29,6 +30,9 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
     private TimeSpan _renewedAt;
     private TimeSpan _expiringSince;
     private bool _mayRenewalsWait;
+
+    // What leading does to a disk; null if nothing.
+    private TimeSpan? _leadersDisk;
 
     private World World => side.World;
 
@@ -55,13 +59,15 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
         Begin(end);
         await WorkAsync(renewed, abandoned, () => World.Now < end);
 
-        // Each voter may lead once and turn out to be slow, and a priority may move the lead before and after that.
-        if (_terms.Count > _voters.Count + 2)
+        // Each voter may lead and turn out to be slow, and once more after each rest. A priority may move the lead before and after that.
+        var rounds = _leadersDisk is null ? 1 : Enumerable.Range(0, 9).Count(rests => Enumerable.Range(1, rests).Sum(LeadPolicy.Rest) < 40);
+        if (_terms.Count > (rounds * _voters.Count) + 2)
         {
             World.Fail("lead settles", $"{_terms.Count} terms had a leader, although the disks did not change");
         }
 
         World.Trace.Note($"the disks are sound again");
+        _leadersDisk = null;
         _voters.Zip(paces).ToList().ForEach(static one => one.First.Run.Process.Pace = one.Second);
         await WorkAsync(renewed, abandoned, () => World.Now < end + Ttl / 2 || side.Model.Leases.Live(abandoned) is not null);
     }
@@ -70,7 +76,15 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
     {
         // As in etcd, a renewal after a checkpoint needs an entry.
         _mayRenewalsWait = World.Setup.Options.LeaseCheckpoints;
-        var forAll = prng.Next(8);
+        var forAll = prng.Next(10);
+        if (forAll >= 8)
+        {
+            // A write takes up to twice as long. From 1.5 s on the lead would move anyway, as in etcd.
+            _leadersDisk = TimeSpan.FromMilliseconds(prng.Pick([100, 600, 700]));
+            World.Trace.Note($"fault: a leader's disk takes {_leadersDisk}");
+            return;
+        }
+
         foreach (var run in _voters.Select(static link => link.Run))
         {
             var kind = forAll < 3 ? forAll : prng.Pick([1, 2, 2, 3, 3, 3]);
@@ -108,7 +122,12 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
             _expiringSince = World.Now;
         }
 
-        // A member that has too many unwritten entries stands still, and so does each candidate until its vote is on disk.
+        if (_leadersDisk is { } slow)
+        {
+            runs.ForEach(run => run.Process.Pace = run.Process.Pace with { Disk = run == leader ? slow : TimeSpan.FromMilliseconds(1) });
+        }
+
+        // A member that has too many unwritten entries stands still.
         _mayRenewalsWait |= runs.Exists(static run => run.Member.RaftLoop.Writes.IsFull);
         if (side.Model.Leases.Live(renewed) is null && !World.Setup.Options.LeaseCheckpoints)
         {

@@ -20,7 +20,6 @@ internal sealed class DiskRace(RaftNode node, TimeProvider time, TimeSpan electi
     private readonly Dictionary<MemberId, double> _took = [];
     private Term _term;
     private LogIndex _timed;
-    private double? _quorumTook;
     private uint _lostRaces;
 
     // For other threads: whether the last race was not lost, and the start of one that this disk has not ended.
@@ -31,6 +30,8 @@ internal sealed class DiskRace(RaftNode node, TimeProvider time, TimeSpan electi
 
     /// <summary>How long this disk took in the last race that it has ended.</summary>
     internal double OwnTook { get; private set; }
+
+    internal double? QuorumTook { get; private set; }
 
     internal bool StaysSlow => _term == node.Term && BitOperations.PopCount(_lostRaces << (32 - Races)) >= LostRacesMin;
 
@@ -44,7 +45,7 @@ internal sealed class DiskRace(RaftNode node, TimeProvider time, TimeSpan electi
     /// <summary>Drops the current race. The next entry begins another.</summary>
     internal void Restart()
     {
-        (_timed, _quorumTook, TimedAt) = (LogIndex.Zero, null, time.GetTimestamp());
+        (_timed, QuorumTook, TimedAt) = (LogIndex.Zero, null, time.GetTimestamp());
         _took.Clear();
     }
 
@@ -67,7 +68,7 @@ internal sealed class DiskRace(RaftNode node, TimeProvider time, TimeSpan electi
 
         if (_timed > LogIndex.Zero && node.CommitIndex >= _timed)
         {
-            _quorumTook ??= Age(TimedAt);
+            QuorumTook ??= Age(TimedAt);
         }
     }
 
@@ -82,7 +83,7 @@ internal sealed class DiskRace(RaftNode node, TimeProvider time, TimeSpan electi
         var took = _took[id] = Age(TimedAt);
         if (id == node.Id)
         {
-            var isLost = took > LeadPolicy.SlowFactor * _quorumTook && took > _quorumTook + _excessMin;
+            var isLost = took > LeadPolicy.SlowFactor * QuorumTook && took > QuorumTook + _excessMin;
             (OwnTook, _lostRaces) = (took, (_lostRaces << 1) | (isLost ? 1u : 0));
             _hasKeptUp = !isLost && took < LeadPolicy.KeepUpTime;
             Volatile.Write(ref _runningSince, long.MaxValue);

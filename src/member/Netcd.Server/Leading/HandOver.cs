@@ -119,8 +119,8 @@ internal sealed class HandOver(MemberCore core, RaftNode node, RequestIntake int
             Race.Age(core.Status.LeaderSince), Race.Age(Race.TimedAt), Race.Age(_question.At), Race.Age(_attempts.At));
         var awaitsAnswers = !voters.All(_standings.ContainsKey);
         return new LeadView(
-            node.Id, node.Leader, [.. views], awaitsAnswers, reason == HungDisk ? stalled : Race.OwnTook, ages,
-            CountOf(_attempts, AttemptsForgotten));
+            node.Id, node.Leader, [.. views], awaitsAnswers, reason == HungDisk ? stalled : Race.OwnTook,
+            Race.QuorumTook, ages, CountOf(_attempts, AttemptsForgotten));
     }
 
     private async Task AskAsync(MemberId voter, ConcurrentDictionary<MemberId, LeaderStanding?> standings)

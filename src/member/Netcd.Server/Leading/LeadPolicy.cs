@@ -85,8 +85,9 @@ internal static class LeadPolicy
             Stop => voter.IsConnected || voter.Standing is not null,
             Quarantine or LostEntries => voter.Standing is not null,
             HungDisk => isQuicker && view.OwnTook >= (isWilling ? HungTime : HungTimeIfDeclined),
-            SlowDisk => isQuicker && isWilling,
-            _ => voter.Took < KeepUpTime && isWilling,
+
+            // An election needs the disks of a quorum.
+            _ => isWilling && view.QuorumTook < KeepUpTime && (reason == SlowDisk ? isQuicker : voter.Took < KeepUpTime),
         };
     }
 }

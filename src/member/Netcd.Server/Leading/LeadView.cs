@@ -9,11 +9,12 @@ namespace Netcd.Server.Leading;
 /// <param name="Voters">All voters, the longest connected first.</param>
 /// <param name="AwaitsAnswers">Whether more standings may arrive.</param>
 /// <param name="OwnTook">How long its disk needs for an entry, or has been stalled.</param>
+/// <param name="QuorumTook">How long the timed entry took until it was committed.</param>
 /// <param name="Ages">How old the leader, the timed entry, the question for standings and its last attempt are.</param>
 /// <param name="Attempts">Its recent attempts to move the lead.</param>
 internal sealed record LeadView(
     MemberId Self, MemberId Leader, IReadOnlyList<LeadView.Voter> Voters, bool AwaitsAnswers, double OwnTook,
-    (double Leader, double Timed, double Question, double Attempt) Ages, int Attempts)
+    double? QuorumTook, (double Leader, double Timed, double Question, double Attempt) Ages, int Attempts)
 {
     internal Voter? Find(MemberId id) => Voters.FirstOrDefault(voter => voter.Id == id);
 
