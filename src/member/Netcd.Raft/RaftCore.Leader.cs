@@ -65,7 +65,11 @@ internal sealed partial class RaftCore
 
     private void CheckQuorum()
     {
-        if (!Tracker.IsQuorumActive())
+        // A voter whose disk is stalled answers heartbeats, but cannot help to commit. It keeps this leader only if no
+        // quorum could do without it, because leases can then still be renewed.
+        if (!Tracker.IsQuorum(static voter => voter.RecentActive)
+            || (!Tracker.IsQuorum(static voter => voter.RecentActive && !voter.IsStalled)
+                && Tracker.IsQuorum(static voter => !voter.IsStalled)))
         {
             _logger.Write(
                 RaftLogLevel.Warning, $"{Id} stepped down to follower since quorum is not active");
@@ -74,10 +78,10 @@ internal sealed partial class RaftCore
 
         for (var i = 0; i < Tracker.Progress.Count; i++)
         {
-            if (Tracker.Progress.IdAt(i) != Id)
-            {
-                Tracker.Progress.At(i).RecentActive = false;
-            }
+            var progress = Tracker.Progress.At(i);
+            var isAwaited = progress.Match < Log.LastIndex && progress.State != ProgressState.Snapshot;
+            progress.ChecksWithoutWrite = isAwaited ? progress.ChecksWithoutWrite + 1 : 0;
+            progress.RecentActive &= Tracker.Progress.IdAt(i) == Id;
         }
     }
 
@@ -101,7 +105,7 @@ internal sealed partial class RaftCore
         switch (message.Type)
         {
             case MessageType.AppResp:
-                progress.RecentActive = true;
+                (progress.RecentActive, progress.ChecksWithoutWrite) = (true, 0);
                 if (message.Reject)
                 {
                     HandleAppendRejection(message, progress);

@@ -21,6 +21,9 @@ internal static class RaftLimits
     /// <summary>Highest index of a message; leaves room for all entries that can follow.</summary>
     public const ulong IndexMax = long.MaxValue;
 
+    /// <summary>Election timeouts without an acknowledgement after which a voter's disk counts as stalled.</summary>
+    public const int StalledTimeouts = 3;
+
     /// <summary>Election timeouts after which a member that does not get its lost entries forces an election.</summary>
     public const ulong NewTermTimeouts = 11;
 }

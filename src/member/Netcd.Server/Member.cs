@@ -90,7 +90,7 @@ public sealed class Member : IMember, IDisposable
         var node = boot.CreateNode(options);
         HandOver = new HandOver(_core, node, _intake, peers);
         _transfer = new LeaderTransfer(_core, HandOver);
-        _raft = NewRaftLoop(node, new RaftObserver(_core, _primacy, leaders, _upkeep, _housekeeper));
+        _raft = NewRaftLoop(node, peers, new RaftObserver(_core, _primacy, leaders, _upkeep, _housekeeper));
         _core.Raft.Owner = options.Runtime.NewLoop("raft", _raft, lifetime.Fail);
         _expiry = new RequestExpiry(_core, _raft.Stall);
         var proof = new LeadershipProof(cluster, options.Time, options.ElectionTimeout);
@@ -465,7 +465,7 @@ public sealed class Member : IMember, IDisposable
         return (state, new Applier(_core, Parts, state, effects, watch));
     }
 
-    private RaftLoop NewRaftLoop(RaftNode node, RaftObserver observer)
+    private RaftLoop NewRaftLoop(RaftNode node, PeerPrograms peers, RaftObserver observer)
     {
         var (options, snapshots) = (_core.Options, _housekeeper.Snapshots);
         var loopOptions = RaftLoopOptions.Of(options);
@@ -492,6 +492,7 @@ public sealed class Member : IMember, IDisposable
             _core.FlushAnswers)
         {
             HandOver = HandOver,
+            LeaderProgram = new LeaderProgram(_core, peers),
             LogCompleted = () =>
             {
                 LossMark.Delete(options.Disk, _core.Layout);

@@ -14,9 +14,6 @@ internal static class MemberLimits
     /// <summary>The same for revocations of leases, with the gate PriorityRequest. Upstream: maxPriorityGap.</summary>
     internal static ulong UnappliedEntriesForPriorityMax => 2 * UnappliedEntriesMax;
 
-    /// <summary>Slots for the leases whose revocation is not applied yet. They take 32 KiB.</summary>
-    internal static int RevocationSlots => Knob.Of(4096, least: 1);
-
     /// <summary>
     /// If at least this many reads are waiting at once, a round is delayed so that more can join it. With fewer, the
     /// delay gains nothing.

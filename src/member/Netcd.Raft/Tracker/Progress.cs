@@ -40,6 +40,12 @@ internal sealed class Progress(Inflights inflights)
     /// <summary>The last tick in which the answer to a heartbeat caused an append.</summary>
     public ulong ResumedAt { get; set; }
 
+    /// <summary>The quorum checks since its last acknowledgement at which it lacked entries.</summary>
+    public int ChecksWithoutWrite { get; set; }
+
+    /// <summary>Whether it answers heartbeats, but its disk has written nothing for long.</summary>
+    public bool IsStalled => RecentActive && ChecksWithoutWrite > RaftLimits.StalledTimeouts;
+
     public bool IsLearner { get; set; }
 
     public Inflights Inflights { get; private set; } = inflights;
@@ -54,6 +60,7 @@ internal sealed class Progress(Inflights inflights)
         Next = next;
         SentCommit = LogIndex.Zero;
         RecentActive = false;
+        ChecksWithoutWrite = 0;
         ResetState(ProgressState.Probe);
     }
 

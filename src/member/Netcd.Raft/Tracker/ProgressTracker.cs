@@ -25,15 +25,15 @@ internal sealed class ProgressTracker(int inflightMessagesMax, ulong inflightByt
     /// <summary>The highest index that a quorum has acknowledged.</summary>
     public LogIndex Committed() => new(Config.Voters.CommittedIndex(new MatchIndexer(Progress)));
 
-    /// <summary>Whether a quorum of voters was heard from since the last check.</summary>
-    public bool IsQuorumActive()
+    /// <summary>Whether the voters that meet a condition are a quorum.</summary>
+    public bool IsQuorum(Func<Progress, bool> counts)
     {
         _active.Clear();
         for (var i = 0; i < Progress.Count; i++)
         {
             if (!Progress.At(i).IsLearner)
             {
-                _active[Progress.IdAt(i)] = Progress.At(i).RecentActive;
+                _active[Progress.IdAt(i)] = counts(Progress.At(i));
             }
         }
 

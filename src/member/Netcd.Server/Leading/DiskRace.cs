@@ -21,24 +21,18 @@ internal sealed class DiskRace(RaftNode node, TimeProvider time, TimeSpan electi
     private Term _term;
     private LogIndex _timed;
     private uint _lostRaces;
-
-    // For other threads: whether the last race was not lost, and the start of one that this disk has not ended.
-    private volatile bool _hasKeptUp;
-    private long _runningSince = long.MaxValue;
+    private long _keepsUpUntil = long.MinValue;
 
     internal long TimedAt { get; private set; }
 
-    /// <summary>How long this disk took in the last race that it has ended.</summary>
-    internal double OwnTook { get; private set; }
-
     internal double? QuorumTook { get; private set; }
 
-    internal bool StaysSlow => _term == node.Term && BitOperations.PopCount(_lostRaces << (32 - Races)) >= LostRacesMin;
+    internal bool StaysSlow => BitOperations.PopCount(_lostRaces << (32 - Races)) >= LostRacesMin;
 
-    /// <summary>Thread safe.</summary>
-    internal bool KeepsUp => _hasKeptUp && Age(Volatile.Read(ref _runningSince)) < LeadPolicy.KeepUpTime;
+    /// <summary>Whether this disk did well in the last two races, and is not late now. Thread safe.</summary>
+    internal bool KeepsUp => time.GetTimestamp() < Volatile.Read(ref _keepsUpUntil);
 
-    internal double Age(long since) => since == long.MaxValue ? 0 : time.GetElapsedTime(since) / electionTimeout;
+    internal double Age(long since) => time.GetElapsedTime(since) / electionTimeout;
 
     internal double? Took(MemberId id) => _took.TryGetValue(id, out var took) ? took : null;
 
@@ -52,41 +46,28 @@ internal sealed class DiskRace(RaftNode node, TimeProvider time, TimeSpan electi
     /// <summary>Called with each append, before it is written.</summary>
     internal void Appended(StorageAppend append)
     {
-        if (_term != node.Term)
-        {
-            (_term, _lostRaces) = (node.Term, 0);
-            Restart();
-        }
-
-        if (append.Entries.Span is [.., var last]
-            && (_timed == LogIndex.Zero || (_runningSince == long.MaxValue && Age(TimedAt) >= Spacing)))
+        if (append.Entries.Span is [.., var last] && (_term != node.Term || _timed == LogIndex.Zero
+            || (_took.ContainsKey(node.Id) && Age(TimedAt) >= Spacing)))
         {
             Restart();
-            _timed = last.Index;
-            Volatile.Write(ref _runningSince, Math.Min(_runningSince, TimedAt));
+            (_timed, _term) = (last.Index, node.Term);
+            var due = TimedAt + (long)(LeadPolicy.KeepUpTime * electionTimeout.TotalSeconds * time.TimestampFrequency);
+            Volatile.Write(ref _keepsUpUntil, Math.Min(_keepsUpUntil, due));
         }
 
-        if (_timed > LogIndex.Zero && node.CommitIndex >= _timed)
-        {
-            QuorumTook ??= Age(TimedAt);
-        }
+        QuorumTook ??= _timed > LogIndex.Zero && node.CommitIndex >= _timed ? Age(TimedAt) : null;
     }
 
     /// <summary>Called when a member, also this one, has written entries.</summary>
     internal void Written(MemberId id, LogIndex last)
     {
-        if (_timed == LogIndex.Zero || last < _timed || _took.ContainsKey(id))
-        {
-            return;
-        }
-
-        var took = _took[id] = Age(TimedAt);
-        if (id == node.Id)
+        if (_timed > LogIndex.Zero && last >= _timed && !_took.ContainsKey(id)
+            && (_took[id] = Age(TimedAt)) is var took && id == node.Id)
         {
             var isLost = took > LeadPolicy.SlowFactor * QuorumTook && took > QuorumTook + _excessMin;
-            (OwnTook, _lostRaces) = (took, (_lostRaces << 1) | (isLost ? 1u : 0));
-            _hasKeptUp = !isLost && took < LeadPolicy.KeepUpTime;
-            Volatile.Write(ref _runningSince, long.MaxValue);
+            _lostRaces = (_lostRaces << 1) | (isLost ? 1u : 0);
+            var keepsUp = (_lostRaces & 0b11) == 0 && took < LeadPolicy.KeepUpTime;
+            Volatile.Write(ref _keepsUpUntil, keepsUp ? long.MaxValue : long.MinValue);
         }
     }
 }

@@ -23,7 +23,7 @@ internal sealed class HandOver(MemberCore core, RaftNode node, RequestIntake int
     // A voter has one election timeout to answer.
     private const double QuestionAgeMax = 1.5;
 
-    private readonly List<MemberId> _tried = [];
+    private readonly List<(Term Term, MemberId Id)> _tried = [];
     private ConcurrentDictionary<MemberId, LeaderStanding?> _standings = new();
     private (Term Term, HandOverReason Reason, long At) _question;
     private Streak _attempts = new(0, 0, Term.Zero);
@@ -62,8 +62,8 @@ internal sealed class HandOver(MemberCore core, RaftNode node, RequestIntake int
             && (node.LastIndex > _lastTrial || Race.TimedAt > writes.BusySince);
         var stalled = isBehind ? Race.Age(writes.BusySince) : 0;
         var reason = ReasonOf(stalled);
-        var (move, target) = reason == None ? default : LeadPolicy.Decide(reason, View(reason, stalled));
-        _lacksSuccessor = reason >= Quarantine && move == LeadPolicy.Move.NoSuccessor;
+        var (move, target) = reason == None ? default : Observe(reason, stalled).Decide();
+        _lacksSuccessor = reason is Quarantine or Stop && move == LeadPolicy.Move.NoSuccessor;
         if (move == LeadPolicy.Move.Transfer)
         {
             Transfer(reason, target);
@@ -85,7 +85,7 @@ internal sealed class HandOver(MemberCore core, RaftNode node, RequestIntake int
     {
         RaftRole.Leader when !core.State.IsFitForQuorum => Stop,
         RaftRole.Leader when core.State.IsQuarantined => Quarantine,
-        RaftRole.Leader when stalled >= LeadPolicy.StallTime => HungDisk,
+        RaftRole.Leader when stalled >= LeadPolicy.StallMin => HungDisk,
         RaftRole.Leader when Race.StaysSlow => SlowDisk,
         _ when node.Leader.IsNone => None,
         _ when node.NeedsNewLeader => LostEntries,
@@ -95,7 +95,7 @@ internal sealed class HandOver(MemberCore core, RaftNode node, RequestIntake int
         _ => None,
     };
 
-    private LeadView View(HandOverReason reason, double stalled)
+    private LeadPolicy Observe(HandOverReason reason, double stalled)
     {
         var voters = core.Cluster.Configuration.Voters;
         if ((_question.Term, _question.Reason) != (node.Term, reason) || Race.Age(_question.At) >= QuestionAgeMax)
@@ -108,19 +108,14 @@ internal sealed class HandOver(MemberCore core, RaftNode node, RequestIntake int
         }
 
         _standings[node.Id] = Standing;
-        _tried.RemoveAll(_ => _attempts.Term != node.Term);
-        var views = from id in voters
-                    let since = ConnectedSince(id)
-                    orderby since ?? long.MaxValue
-                    select new LeadView.Voter(
-                        id, _standings.GetValueOrDefault(id), Race.Took(id), _tried.Count(one => one == id),
-                        IsConnected: since is not null, node.NeedsDiskFor(id));
-        var ages = (
-            Race.Age(core.Status.LeaderSince), Race.Age(Race.TimedAt), Race.Age(_question.At), Race.Age(_attempts.At));
+        var observed = voters.OrderBy(id => ConnectedSince(id) ?? long.MaxValue).Select(id => new LeadPolicy.Voter(
+            id, _standings.GetValueOrDefault(id), Race.Took(id), _tried.Count(one => one == (node.Term, id)),
+            IsConnected: ConnectedSince(id) is not null, node.NeedsDiskFor(id)));
         var awaitsAnswers = !voters.All(_standings.ContainsKey);
-        return new LeadView(
-            node.Id, node.Leader, [.. views], awaitsAnswers, reason == HungDisk ? stalled : Race.OwnTook,
-            Race.QuorumTook, ages, CountOf(_attempts, AttemptsForgotten));
+        return new LeadPolicy(
+            reason, node.Id, node.Leader, [.. observed], awaitsAnswers, QuestionAge: Race.Age(_question.At),
+            LeaderAge: Race.Age(core.Status.LeaderSince), TimedEntryAge: Race.Age(Race.TimedAt), Race.QuorumTook,
+            stalled, CountOf(_attempts, AttemptsForgotten), AttemptAge: Race.Age(_attempts.At));
     }
 
     private async Task AskAsync(MemberId voter, ConcurrentDictionary<MemberId, LeaderStanding?> standings)
@@ -132,11 +127,11 @@ internal sealed class HandOver(MemberCore core, RaftNode node, RequestIntake int
 
     private void Transfer(HandOverReason reason, MemberId target)
     {
-        var now = core.Options.Time.GetTimestamp();
-        var isDisk = reason is SlowDisk or HungDisk;
+        var (now, isDisk) = (core.Options.Time.GetTimestamp(), reason is SlowDisk or HungDisk);
         _attempts = new(CountOf(_attempts, AttemptsForgotten) + 1, now, node.Term);
         _rests = isDisk && _rests.Term != node.Term ? new(CountOf(_rests, RestsForgotten) + 1, now, node.Term) : _rests;
-        _tried.Add(target);
+        _tried.RemoveAll(one => one.Term != node.Term);
+        _tried.Add((node.Term, target));
         Counts[(int)reason]++;
         var text = reason switch
         {

@@ -1,6 +1,6 @@
 namespace Netcd.Server.Leading;
 
-/// <summary>Why a member wants another leader. The reasons from <see cref="HungDisk"/> on are urgent.</summary>
+/// <summary>Why a member wants another leader.</summary>
 internal enum HandOverReason
 {
     None,

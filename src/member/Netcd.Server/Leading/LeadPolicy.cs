@@ -1,28 +1,30 @@
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
+using Netcd.Server.Changes;
 using static Netcd.Server.Leading.HandOverReason;
 
 namespace Netcd.Server.Leading;
 
-/// <summary>Decides whether the lead moves, and to whom (ADR 24). Pure. All times count election timeouts.</summary>
-internal static class LeadPolicy
+/// <summary>
+/// Decides whether the lead moves, and to whom, as a pure function of what a member has observed (ADR 24). The voters
+/// are listed with the longest connected first. All times count election timeouts.
+/// </summary>
+internal sealed record LeadPolicy(
+    HandOverReason Reason, MemberId Self, MemberId Leader, IReadOnlyList<LeadPolicy.Voter> Voters,
+    bool AwaitsAnswers, double QuestionAge, double LeaderAge, double TimedEntryAge, double? QuorumTook, double Stall,
+    int Attempts, double AttemptAge)
 {
-    /// <summary>With equal disks an entry takes at most twice as long at a member that has just begun a sync.</summary>
+    // With equal disks an entry takes at most twice as long at one member, which has just begun another sync.
     internal const int SlowFactor = 4;
-
-    /// <summary>A member keeps up if it writes an entry in this time.</summary>
     internal const double KeepUpTime = 0.5;
-
-    /// <summary>From this length of a stall on, the leader finds out whether the others can write.</summary>
-    internal const double StallTime = 0.4;
+    internal const double StallMin = 0.4;
 
     // A little less than etcd's followers wait at least for a silent leader, and a little more than on average.
     private const double HungTime = 0.8;
     private const double HungTimeIfDeclined = 1.5;
 
     // A transfer that fails holds up all writes for one election timeout.
-    private const double UrgentPause = 1.5;
-    private const double UrgentWaitForAnswers = 0.1;
+    private const double RetryTime = 1.5;
     private const double EvidenceAgeMax = 5;
     private const int DoublingsMax = 6;
 
@@ -36,58 +38,58 @@ internal static class LeadPolicy
 
     private static int FirstRest => Knob.Of(60, least: 2);
 
+    // An urgent reason waits only briefly for answers. The others leave a new leader in place for a moment, because
+    // etcd's move-leader looks only once in a tick whether its target leads.
+    private bool MustWait => Reason is HungDisk or Quarantine or Stop
+        ? (AwaitsAnswers && QuestionAge < 0.1) || (AttemptAge < RetryTime && Voters.Any(static one => one.Tries > 0))
+        : AwaitsAnswers || LeaderAge < 1 || (Attempts > 0 && AttemptAge < 1 << Math.Min(Attempts, DoublingsMax));
+
     /// <summary>For how long a member declines after it has given up so many terms because of its disk.</summary>
     internal static double Rest(int terms) => terms == 0 ? 0 : FirstRest << Math.Min(terms - 1, DoublingsMax);
 
-    internal static (Move Move, MemberId Target) Decide(HandOverReason reason, LeadView view)
+    internal (Move Move, MemberId Target) Decide()
     {
         // A follower with a priority asks for the lead itself. Otherwise a third member gets it.
-        var (isAsking, leader) = (reason == Priority && view.Leader != view.Self, view.Find(view.Leader));
-        var candidates = view.Voters.Where(voter => voter != leader && (voter.Id == view.Self) == isAsking
-            && (reason != Priority || voter.Standing?.Priority > leader?.Standing?.Priority)).ToList();
-        var best = candidates.Where(voter => MaySucceed(voter, reason, view))
+        var isAsking = Reason == Priority && Leader != Self;
+        var candidates = Voters.Where(voter => voter.Id != Leader && (voter.Id == Self) == isAsking
+            && (Reason != Priority || voter.Standing?.Priority > Find(Leader)?.Standing?.Priority)).ToList();
+        var best = candidates.Where(MaySucceed)
             .OrderBy(static voter => (voter.Tries, voter.Standing?.Declines != false, !(voter.Took < KeepUpTime)))
             .ThenByDescending(static voter => voter.Standing?.Priority).FirstOrDefault();
-
-        var lacksEvidence = reason is Priority or SlowDisk && candidates.Count > 0 && view.Ages.Timed > EvidenceAgeMax;
-        if (reason == HungDisk)
-        {
-            // An election needs votes on disk within its timeout. Nothing is known of a voter that is out of reach, or
-            // waits for this disk.
-            bool HaveVoted(double within) => view.Voters.Count / 2
-                < candidates.Count(voter => voter.Took < within || !voter.IsConnected || voter.NeedsDisk);
-            best = HaveVoted(within: 1) ? best : null;
-
-            // Disks on shared storage stall together, so only an entry from the middle of a stall counts. Followers
-            // that were late with it may have recovered since.
-            lacksEvidence = view.OwnTook - view.Ages.Timed < 0.9 * StallTime
-                || (best is null && view.Ages.Timed > HungTimeIfDeclined && HaveVoted(double.MaxValue));
-        }
-
-        return MustWait(reason, view) ? (Move.Wait, default)
-            : lacksEvidence ? (Move.TimeAnEntry, default)
+        return MustWait ? (Move.Wait, default)
+            : candidates.Count > 0 && LacksEvidence(hasSuccessor: best is not null) ? (Move.TimeAnEntry, default)
             : best is not null ? (Move.Transfer, best.Id)
-            : (view.AwaitsAnswers && reason != Stop ? Move.Wait : Move.NoSuccessor, default);
+            : (AwaitsAnswers && Reason != Stop ? Move.Wait : Move.NoSuccessor, default);
     }
 
-    // etcd's move-leader looks once in a tick whether its target leads, and would miss a very short term.
-    private static bool MustWait(HandOverReason reason, LeadView view) => reason >= HungDisk
-        ? (view.AwaitsAnswers && view.Ages.Question < UrgentWaitForAnswers && reason != HungDisk)
-            || (view.Ages.Attempt < UrgentPause && view.Voters.Any(static voter => voter.Tries > 0))
-        : view.AwaitsAnswers || view.Ages.Leader < 1
-            || (view.Attempts > 0 && view.Ages.Attempt < 1 << Math.Min(view.Attempts, DoublingsMax));
-
-    private static bool MaySucceed(LeadView.Voter voter, HandOverReason reason, LeadView view)
-    {
-        var (isWilling, isQuicker) = (voter.Standing is { Declines: false }, SlowFactor * voter.Took < view.OwnTook);
-        return voter.Standing is not ({ IsQuarantined: true } or { IsUnfit: true }) && reason switch
+    private bool MaySucceed(Voter voter) => voter.Standing is not ({ IsQuarantined: true } or { IsUnfit: true })
+        && Reason switch
         {
             Stop => voter.IsConnected || voter.Standing is not null,
             Quarantine or LostEntries => voter.Standing is not null,
-            HungDisk => isQuicker && view.OwnTook >= (isWilling ? HungTime : HungTimeIfDeclined),
 
-            // An election needs the disks of a quorum.
-            _ => isWilling && view.QuorumTook < KeepUpTime && (reason == SlowDisk ? isQuicker : voter.Took < KeepUpTime),
+            // The longer the stall lasts, the slower an election is worth trying.
+            HungDisk => Stall >= (voter.Standing is { Declines: false } ? HungTime : HungTimeIfDeclined)
+                && SlowFactor * voter.Took < Stall && MayOthersVote(within: Math.Clamp(Stall / 2, 1, 4)),
+            _ => voter.Standing is { Declines: false } && QuorumTook < KeepUpTime
+                && voter.Took < (Reason == SlowDisk ? (Find(Self)?.Took ?? TimedEntryAge) / SlowFactor : KeepUpTime),
         };
-    }
+
+    // Disks on shared storage stall together, so only an entry from the middle of a stall counts. Followers that were
+    // late with it may have recovered since.
+    private bool LacksEvidence(bool hasSuccessor) => Reason == HungDisk
+        ? Stall - TimedEntryAge < 0.9 * StallMin
+            || (!hasSuccessor && TimedEntryAge > RetryTime && MayOthersVote(within: double.MaxValue))
+        : Reason is Priority or SlowDisk && TimedEntryAge > EvidenceAgeMax
+            && Voters.All(voter => voter.IsConnected || voter.Id == Self);
+
+    // A vote needs a disk. Nothing is known of a voter that is out of reach, or waits for the leader's disk.
+    private bool MayOthersVote(double within) => Voters.Count / 2 < Voters.Count(voter =>
+        voter.Id != Self && (voter.Took < within || !voter.IsConnected || voter.NeedsDisk));
+
+    private Voter? Find(MemberId id) => Voters.FirstOrDefault(voter => voter.Id == id);
+
+    /// <summary>A voter's answer, its time for the timed entry, and how often it was chosen in this term.</summary>
+    internal sealed record Voter(
+        MemberId Id, LeaderStanding? Standing, double? Took, int Tries, bool IsConnected, bool NeedsDisk);
 }

@@ -7,34 +7,69 @@ namespace Netcd.Server.Leasing;
 
 /// <summary>
 /// Knows up to which entry the leader's log may revoke a lease. A follower can acknowledge a revocation before the
-/// leader has applied it, so a renewal, an expiry or a checkpoint must wait for that entry. Leases share a fixed number
-/// of slots, which can only make one wait without need. The raft loop writes, and any thread reads.
+/// leader has applied it, so a renewal, an expiry or a checkpoint must wait for that entry. The raft loop writes, and
+/// any thread reads.
 /// </summary>
 /// <remarks>
 /// Entries of earlier terms need not be noted, because a lessor renews only after it has applied them all.
 /// </remarks>
 internal sealed class LoggedRevocations
 {
-    private readonly ulong[] _last = new ulong[MemberLimits.RevocationSlots];
+    private readonly Lock _lock = new();
+    private readonly Dictionary<LeaseId, LogIndex> _last = [];
 
-    /// <summary>Notes the leader's new entries, before any other member gets them.</summary>
-    internal void Note(ReadOnlySpan<Entry> entries)
+    // The noted entries in order, which only the raft loop uses, and the last of those that it has dropped.
+    private readonly Queue<(LeaseId Lease, LogIndex Index)> _noted = new();
+    private LogIndex _dropped;
+
+    /// <summary>Notes the leader's new entries before any other member gets them, and drops the applied ones.</summary>
+    internal void Note(ReadOnlySpan<Entry> entries, LogIndex applied)
     {
+        while (_noted.TryPeek(out var oldest) && oldest.Index <= applied)
+        {
+            lock (_lock)
+            {
+                _dropped = _noted.Dequeue().Index;
+                if (_last[oldest.Lease] == oldest.Index)
+                {
+                    _last.Remove(oldest.Lease);
+                }
+            }
+        }
+
         foreach (ref readonly var entry in entries)
         {
             if (entry.Type == EntryType.Normal
                 && InternalRequestView.KindOf(entry.Data.Span) == InternalRequestKind.LeaseRevoke)
             {
-                Volatile.Write(ref SlotOf(LeaseIn(entry.Data.Span)), entry.Index.Value);
+                var lease = LeaseIn(entry.Data.Span);
+                _noted.Enqueue((lease, entry.Index));
+                lock (_lock)
+                {
+                    _last[lease] = entry.Index;
+                }
             }
         }
     }
 
     /// <summary>Called when this member begins to lead, because entries of its earlier terms may be gone.</summary>
-    internal void Clear() => Array.Clear(_last);
+    internal void Clear()
+    {
+        lock (_lock)
+        {
+            _last.Clear();
+            _noted.Clear();
+        }
+    }
 
     /// <summary>Returns an index after which no noted entry revokes the lease.</summary>
-    internal LogIndex LastFor(LeaseId lease) => new(Volatile.Read(ref SlotOf(lease)));
+    internal LogIndex LastFor(LeaseId lease)
+    {
+        lock (_lock)
+        {
+            return _last.GetValueOrDefault(lease, _dropped);
+        }
+    }
 
     private static LeaseId LeaseIn(ReadOnlySpan<byte> data)
     {
@@ -48,8 +83,4 @@ internal sealed class LoggedRevocations
             return LeaseId.None;
         }
     }
-
-    // Fibonacci hashing, because members put a counter into some bits of an id, and their own id into others.
-    private ref ulong SlotOf(LeaseId lease) =>
-        ref _last[(unchecked((ulong)lease.Value * 0x9E37_79B9_7F4A_7C15) >> 32) % (ulong)_last.Length];
 }

@@ -33,6 +33,9 @@ internal sealed record RaftLinks(
     /// <summary>Moves the lead when there is a reason.</summary>
     public HandOver? HandOver { get; init; }
 
+    /// <summary>Knows which program the leader runs.</summary>
+    public LeaderProgram? LeaderProgram { get; init; }
+
     /// <summary>Called once, in a write, when a log that had lost entries is complete and durable again.</summary>
     public Action? LogCompleted { get; init; }
 

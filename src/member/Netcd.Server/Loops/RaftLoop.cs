@@ -46,6 +46,7 @@ internal sealed class RaftLoop : ILoop
     private readonly PeerProposer _peerProposals;
     private readonly ProposalPace _pace;
     private readonly HandOver? _handOver;
+    private readonly LeaderProgram? _leaderProgram;
     private readonly TimeSpan _electionTimeout;
     private List<RaftInput> _inputs = [];
     private LogIndex _snapshotIndex;
@@ -88,6 +89,7 @@ internal sealed class RaftLoop : ILoop
         _electionTimeout = options.ElectionTimeout;
         _pace = new ProposalPace(writes, options.Time);
         _handOver = links.HandOver;
+        _leaderProgram = links.LeaderProgram;
         Invariant.Check(storage.LastIndex == node.LastIndex, $"raft starts with entries that are not durable");
         writes.Begin(node.CommitIndex, node.LastIndex);
         Stall = new StallGuard(_inbox, reads, pending);
@@ -121,6 +123,9 @@ internal sealed class RaftLoop : ILoop
     // has lost entries counts as complete only when it is durable.
     private bool MayGoOn => _outbox is not null && _status.SoleLeaderTerm == Term.Zero
         && _node.Role is RaftRole.Leader or RaftRole.Follower && _logCompleted is null;
+
+    // A leader that runs etcd takes every answer to a heartbeat as proof that the follower can write.
+    private bool MisleadsEtcd => _writes.IsOverdue && _node.Role != RaftRole.Leader && _leaderProgram?.IsEtcd() == true;
 
     private bool HasWaitingProposals => _proposals.IsWaiting || _changes.IsWaiting || _peerProposals.IsWaiting;
 
@@ -207,7 +212,7 @@ internal sealed class RaftLoop : ILoop
             _flushAnswers();
         }
 
-        if (_writes.IsBusy && (_writes.HasFresh || _writes.IsFull))
+        if (_writes.IsBusy && (_writes.HasFresh || _writes.IsFull || MisleadsEtcd))
         {
             _writes.Loop.Note(LogLoop.Interest.StandsStill);
             return BeginWrite(Phase.StandingStill, NextStep.Again);
@@ -373,6 +378,12 @@ internal sealed class RaftLoop : ILoop
 
     private void Receive(Message message)
     {
+        // A follower that runs etcd would pass its health check, although nothing can be written.
+        if (message.Type == MessageType.ReadIndex && _writes.IsCommitOverdue(_node.CommitIndex))
+        {
+            return;
+        }
+
         if (_node.Step(message) == StepResult.LogLost && _node.LostEntries is { } lost)
         {
             _logLost?.Invoke(lost, _node.LastIndex);
@@ -548,7 +559,7 @@ internal sealed class RaftLoop : ILoop
         {
             if (_node.Role == RaftRole.Leader)
             {
-                _status.Revocations.Note(append.Entries.Span);
+                _status.Revocations.Note(append.Entries.Span, _node.AppliedIndex);
             }
 
             if (_status.SoleLeaderTerm == Term.Zero)

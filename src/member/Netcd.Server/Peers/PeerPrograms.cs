@@ -45,6 +45,10 @@ internal sealed class PeerPrograms(ILeaderHost host, IPeerClient? peers, TimeSpa
         Task.WhenAll(Others().Select(async member => (member.Id, await AskAsync(
             member, (client, url, limit) => client.DefragmentStateAsync(url, member.Id, limit)))));
 
+    /// <summary>Whether a member runs netcd; null if it does not answer.</summary>
+    internal Task<bool?> IsNetcdAsync(ClusterMember member) =>
+        AskAsync(member, static (client, url, limit) => client.IsNetcdAsync(url, limit));
+
     /// <summary>What a member says about leading; null if it does not answer.</summary>
     internal Task<LeaderStanding?> StandingAsync(ClusterMember member) =>
         AskAsync(member, (client, url, limit) => client.LeaderStandingAsync(url, member.Id, limit));

@@ -97,16 +97,16 @@ public sealed class LeaderPriorityTests
     [Theory]
     [InlineData(1, 0)]
     [InlineData(0, -1)]
-    public void A_preferred_member_with_a_slow_disk_takes_the_lead_less_and_less_often(int own, int others)
+    public void A_preferred_member_whose_disk_is_slow_while_it_leads_takes_the_lead_less_and_less_often(int own, int others)
     {
         using var cluster = Found(own, others, others);
         cluster.Until(() => cluster.Leader == 0);
-        cluster.ProcessOf(0).Pace = new SimPace { Disk = TimeSpan.FromMilliseconds(50) };
         var term = cluster[0].Member.Term;
 
         // It rests for one minute, for two, and then for four.
         for (var put = 0; put < 2000; put++)
         {
+            cluster.ProcessOf(0).Pace = new SimPace { Disk = TimeSpan.FromMilliseconds(cluster.Leader == 0 ? 50 : 0) };
             _ = cluster[1].Put("k", "v");
             cluster.Pass(TimeSpan.FromMilliseconds(200));
         }

@@ -215,7 +215,7 @@ public sealed class SlowLogTests
     }
 
     [Fact]
-    public void Leases_that_share_a_slot_with_a_pending_revocation_expire_with_the_next_ticks()
+    public void Many_leases_expire_in_time_while_their_revocations_wait_for_slow_disks()
     {
         using var cluster = TestCluster.Found(3);
         var (leader, random) = (cluster.Leader, new Prng(1));

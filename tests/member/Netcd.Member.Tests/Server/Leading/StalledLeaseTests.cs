@@ -81,6 +81,21 @@ public sealed class StalledLeaseTests
         Assert.Equal((Refusal.None, Refusal.None), (cluster.Wait(plain).Refusal, cluster.Wait(withKeys).Refusal));
     }
 
+    [Fact]
+    public void The_revocations_of_other_leases_hold_up_no_renewal_at_a_leader_that_is_behind()
+    {
+        using var cluster = WithLeases(3, out var leader);
+        cluster.ProcessOf(leader).DiskHangsUntil = Long;
+        cluster.Put(cluster.Follower, "a", "1");
+        Enumerable.Range(0, 3).ToList().ForEach(member => cluster.ProcessOf(member).DiskHangsUntil = Long);
+        for (var lease = 2; lease < 10_000; lease++)
+        {
+            _ = cluster[leader].Ask(InternalRequestKind.LeaseRevoke, Messages.Of((1, (long)lease)));
+        }
+
+        RenewFor(cluster, seconds: 6);
+    }
+
     // Two leases of three seconds.
     private static TestCluster WithLeases(int size, out int leader)
     {

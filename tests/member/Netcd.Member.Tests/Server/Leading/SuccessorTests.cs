@@ -10,9 +10,9 @@ public sealed class SuccessorTests
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);
 
     [Theory]
-    [InlineData(1, 0, 50)]
+    [InlineData(1, 0, 150)]
     [InlineData(1, 0, 2500)]
-    [InlineData(0, -1, 50)]
+    [InlineData(0, -1, 150)]
     [InlineData(0, -1, 2500)]
     public void A_preferred_member_with_a_slow_disk_takes_the_lead_only_when_that_has_recovered(int own, int others, int milliseconds)
     {
@@ -23,6 +23,7 @@ public sealed class SuccessorTests
         Slow(cluster, 0, milliseconds);
         var term = cluster[1].Member.Term;
 
+        Write(cluster, 1, seconds: 1);
         cluster.Pass(Seconds(120));
         Assert.Equal(term, cluster[1].Member.Term);
 
@@ -112,6 +113,61 @@ public sealed class SuccessorTests
         Array.ForEach(others, member => cluster.ProcessOf(member).DiskHangsUntil = TimeSpan.Zero);
         cluster.Pass(Seconds(1));
         Assert.Contains(cluster.Leader, others);
+    }
+
+    [Theory]
+    [InlineData(700)]
+    [InlineData(900)]
+    [InlineData(1100)]
+    public void A_hung_leader_hands_over_although_the_election_needs_a_slow_follower(int milliseconds)
+    {
+        using var cluster = TestCluster.Found(3);
+        var (old, quick) = (cluster.Leader, cluster.Follower);
+        Slow(cluster, 3 - old - quick, milliseconds);
+        cluster.ProcessOf(old).DiskHangsUntil = Long;
+
+        Write(cluster, quick, seconds: 10);
+
+        Assert.Equal(quick, cluster.Leader);
+    }
+
+    [Fact]
+    public void A_hung_follower_does_not_keep_a_leader_that_cannot_reach_a_quorum_of_working_disks()
+    {
+        using var cluster = TestCluster.Found(5);
+        var order = Enumerable.Range(cluster.Leader, 5).Select(member => member % 5).ToList();
+        var ids = order.ConvertAll(member => cluster[member].Member.Id);
+        cluster.ProcessOf(order[1]).DiskHangsUntil = Long;
+        Write(cluster, order[0], seconds: 5);
+        foreach (var far in ids[3..])
+        {
+            cluster.Network.Cut(ids[0], far);
+            cluster.Network.Cut(far, ids[0]);
+        }
+
+        Write(cluster, order[2], seconds: 6);
+        var put = cluster[order[2]].Put("a", "1");
+        cluster.Pass(Seconds(0.1));
+
+        Assert.True(put.Result.IsCompleted);
+        Assert.Equal(Refusal.None, cluster.Until(put).Refusal);
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(0, -1)]
+    public void An_idle_cluster_with_priorities_writes_nothing_while_a_voter_is_down(int own, int others)
+    {
+        using var cluster = Found(3, own, others);
+        cluster.Until(() => cluster.Leader == 0);
+        cluster.Stop(2);
+        cluster.Wait(cluster[0].Member.MoveLeaderAsync(cluster[1].Member.Id, default));
+        cluster.Pass(Seconds(10));
+        var committed = cluster[1].Member.CommittedIndex;
+
+        cluster.Pass(Seconds(60));
+
+        Assert.Equal(committed, cluster[1].Member.CommittedIndex);
     }
 
     private static TimeSpan Seconds(double count) => TimeSpan.FromSeconds(count);
