@@ -57,10 +57,34 @@ public sealed class HandOverTests
         await EtcdCluster.UntilAsync("the preferred member does not lead", async () => await cluster.LeaderAsync() == preferred);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_member_of_etcd_fails_its_health_check_while_the_disks_of_the_other_two_hang(int leader)
+    {
+        using var directory = new TemporaryDirectory();
+        using var gate = new DiskGate(directory.File("gate"));
+        await using var cluster = await EtcdCluster.StartAsync(
+            new ClusterOptions(ServerKind.Go, ServerKind.Netcd, ServerKind.Netcd) { Runner = gate.Runner });
+        var sound = cluster.Members[0];
+        cluster.ExpectFailures();
+        await cluster.MoveLeaderAsync(cluster.Members[leader]);
+
+        gate.Stall(cluster.Members[1]);
+        gate.Stall(cluster.Members[2]);
+        await cluster.Ctl(sound).RunAsync("--command-timeout=4s", "put", "k", "v");
+        await EtcdCluster.UntilAsync("the member still looks healthy", async () =>
+            (await cluster.Ctl(sound).RunAsync("--command-timeout=3s", "get", "health")).ExitCode != 0);
+
+        gate.ResumeAll();
+        await cluster.WaitHealthyAsync();
+        await cluster.AssertSameHashesAsync();
+    }
+
     private static Task<EtcdCluster> StartAsync(ServerKind others, string flag) => EtcdCluster.StartAsync(
         new ClusterOptions(ServerKind.Netcd, others, others) { FlagsOf = number => number == 1 ? [flag] : [] });
 
-    // The lead may move on within milliseconds. Then nobody sees the target lead, and etcd never answers the request.
+    // The lead moves on after an election timeout. On a busy machine, nobody may see the target lead.
     private static async Task MoveLeadUntilPriorityActsAsync(EtcdCluster cluster, ManagedMember target)
     {
         cluster.ExpectFailures();
