@@ -94,10 +94,7 @@ public sealed class Member : IMember, IDisposable
         _core.Raft.Owner = options.Runtime.NewLoop("raft", _raft, lifetime.Fail);
         _expiry = new RequestExpiry(_core, _raft.Stall);
         var proof = new LeadershipProof(cluster, options.Time, options.ElectionTimeout);
-        _leases = new LeaseService(cluster, Lessor, options.PeerClient, leaders, proof)
-        {
-            RenewsFast = options.FastLeaseRenewal,
-        };
+        _leases = new LeaseService(cluster, Lessor, options.PeerClient, leaders, proof);
         _strictMembers = new StrictMembers(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, peers, () => Auth);
         FreeSpace = new FreeSpace(_core);

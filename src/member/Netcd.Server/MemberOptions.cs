@@ -169,9 +169,6 @@ public sealed record MemberOptions
     /// <summary>Feature LeaseCheckpointPersist.</summary>
     public bool LeaseCheckpointsPersist { get; init; }
 
-    /// <summary>Feature FastLeaseKeepAlive: the renewal of a known lease does not wait for the applier.</summary>
-    public bool FastLeaseRenewal { get; init; } = true;
-
     /// <summary>Feature PriorityRequest: revocations of leases are accepted while the applier is behind.</summary>
     public bool PrioritizesRevocations { get; init; }
 

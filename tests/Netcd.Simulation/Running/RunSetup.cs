@@ -124,7 +124,6 @@ internal sealed class RunSetup
             MaxClusterVersion = prng.Next(100) switch { < 50 when !Has(Theme.Downgrade) => "3.5.0", < 70 => "3.6.0", _ => "3.7.0" },
             LeaseCheckpoints = checkpoints,
             LeaseCheckpointsPersist = checkpoints,
-            FastLeaseRenewal = prng.Percent(75),
             PrioritizesRevocations = prng.Percent(50),
             DefragmentAtStartBytes = prng.Percent(10) ? 1 : 0,
             AutoCompaction = prng.Percent(10) ? new AutoCompactionOptions { Period = prng.WildTime(500, 10_000) }

@@ -129,7 +129,6 @@ internal static class MemberSettings
         SimpleTokenLifetime = options.SimpleTokenLifetime,
         LeaseCheckpoints = options.Gates["LeaseCheckpoint"],
         LeaseCheckpointsPersist = options.Gates["LeaseCheckpointPersist"],
-        FastLeaseRenewal = options.Gates["FastLeaseKeepAlive"],
         PrioritizesRevocations = options.Gates["PriorityRequest"],
         AutoCompaction = AutoCompaction(options),
         AutoDefragment = options.AutoDefragment,

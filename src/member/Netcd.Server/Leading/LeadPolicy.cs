@@ -76,12 +76,12 @@ internal sealed record LeadPolicy(
         };
 
     // Disks on shared storage stall together, so only an entry from the middle of a stall counts. Followers that were
-    // late with it may have recovered since.
+    // late with it may have recovered since. Without a stall, only a new entry shows that no disk has stalled unseen.
     private bool LacksEvidence(bool hasSuccessor) => Reason == HungDisk
         ? Stall - TimedEntryAge < 0.9 * StallMin
             || (!hasSuccessor && TimedEntryAge > RetryTime && MayOthersVote(within: double.MaxValue))
-        : Reason is Priority or SlowDisk && TimedEntryAge > EvidenceAgeMax
-            && Voters.All(voter => voter.IsConnected || voter.Id == Self);
+        : Reason is Priority or SlowDisk && TimedEntryAge > (hasSuccessor ? KeepUpTime : EvidenceAgeMax)
+            && (hasSuccessor || Voters.All(voter => voter.IsConnected || voter.Id == Self));
 
     // A vote needs a disk. Nothing is known of a voter that is out of reach, or waits for the leader's disk.
     private bool MayOthersVote(double within) => Voters.Count / 2 < Voters.Count(voter =>

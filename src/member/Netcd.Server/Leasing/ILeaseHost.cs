@@ -14,9 +14,6 @@ internal interface ILeaseHost : ILeaderHost
     /// <summary>Whether everything known to be committed is applied.</summary>
     bool IsCaughtUp { get; }
 
-    /// <summary>Whether others have committed entries that this member has not written yet.</summary>
-    bool IsDiskBehind { get; }
-
     /// <summary>Whether an entry of this leader that is not applied yet may revoke a lease.</summary>
     bool MayBeRevoked(LeaseId lease);
 

@@ -12,9 +12,6 @@ namespace Netcd.Server.Leasing;
 internal sealed class LeaseService(
     ILeaseHost host, Lessor lessor, IPeerClient? peers, LeaderLookup leaders, LeadershipProof proof)
 {
-    /// <inheritdoc cref="MemberOptions.FastLeaseRenewal"/>
-    internal bool RenewsFast { get; init; }
-
     /// <summary>
     /// Renews a lease, on the leader if this member does not lead. Refusals: <see cref="Refusal.LeaseNotFound"/>,
     /// <see cref="Refusal.NotPrimaryLessor"/> from a leader that cannot prove that it still leads, and those that
@@ -24,7 +21,7 @@ internal sealed class LeaseService(
     {
         // Most renewals wait for nothing. The first look at the proof only avoids renewing twice.
         var term = host.Term;
-        return host.Leader == host.Id && MayRenewNow(lease) && proof.Holds(term)
+        return host.Leader == host.Id && MayAnswerNow(lease) && proof.Holds(term)
             && lessor.Renew(lease, out var ttlSeconds) == LeaseStatus.Ok && proof.Holds(term)
             ? new(new PeerLeaseRenewal(Refusal.None, ttlSeconds))
             : WaitAndRenewAsync(lease, cancellation);
@@ -78,7 +75,7 @@ internal sealed class LeaseService(
     {
         // Any entry may attach a key.
         var term = host.Term;
-        if (!host.IsCaughtUp && (withKeys || !Stays(lease))
+        if (!(withKeys ? host.IsCaughtUp : MayAnswerNow(lease))
             && await host.WaitAppliedAsync() is not Refusal.None and var late)
         {
             return Refused(late);
@@ -110,12 +107,10 @@ internal sealed class LeaseService(
 
     private static bool IsAnswer(PeerLeaseRenewal renewal) => renewal.Refusal is Refusal.None or Refusal.LeaseNotFound;
 
-    // Without the gate, etcd waits for its applier too. But it knows of no commit that its own disk lacks.
-    private bool MayRenewNow(LeaseId lease) => host.IsCaughtUp || ((RenewsFast || host.IsDiskBehind) && Stays(lease));
-
     // An answer must not overtake a committed revocation or grant of its lease. The lessor is asked last: otherwise a
     // revocation could be applied between the checks, and hide the grant that follows it.
-    private bool Stays(LeaseId lease) => lessor.IsPrimary && !host.MayBeRevoked(lease) && lessor.Contains(lease);
+    private bool MayAnswerNow(LeaseId lease) =>
+        host.IsCaughtUp || (lessor.IsPrimary && !host.MayBeRevoked(lease) && lessor.Contains(lease));
 
     private async ValueTask<PeerLeaseRenewal> WaitAndRenewAsync(LeaseId lease, CancellationToken cancellation)
     {
@@ -137,7 +132,7 @@ internal sealed class LeaseService(
 
     private async ValueTask<PeerLeaseRenewal> RenewInLessorAsync(LeaseId lease, CancellationToken cancellation)
     {
-        if (!MayRenewNow(lease) && await host.WaitAppliedAsync() is not Refusal.None and var late)
+        if (!MayAnswerNow(lease) && await host.WaitAppliedAsync() is not Refusal.None and var late)
         {
             return new PeerLeaseRenewal(late, 0);
         }

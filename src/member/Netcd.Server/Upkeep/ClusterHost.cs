@@ -36,8 +36,6 @@ internal sealed class ClusterHost(
     // In this order: the applied index only grows, so it may already include a commit that is recorded a moment later.
     public bool IsCaughtUp => core.Waiters.Applied is var applied && applied >= core.Status.Committed;
 
-    public bool IsDiskBehind => core.Status.Committed > core.Status.LastEntry.Index;
-
     public IReadOnlyList<KeyValueHash> CompactionHashes => compactionHashes();
 
     public Task<Refusal> ReadIndexAsync() => intake.ReadIndexAsync();

@@ -4,17 +4,15 @@ using Netcd.Server.Requests;
 
 namespace Netcd.Server.Tests.Leasing;
 
-/// <summary>The gates FastLeaseKeepAlive and PriorityRequest, on a member whose applier stands still.</summary>
+/// <summary>Renewals and the gate PriorityRequest, on a member whose applier stands still.</summary>
 public sealed class ApplierBehindTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Only_a_fast_renewal_passes_the_applier_and_never_a_revocation_or_a_grant(bool isFast)
+    [Fact]
+    public async Task A_renewal_passes_the_applier_but_never_a_revocation_or_a_grant()
     {
-        using var one = await TestMember.StartAsync(change: options => options with { FastLeaseRenewal = isFast });
+        using var one = await TestMember.StartAsync();
         await one.AskAsync(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 60));
         await one.AskAsync(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(2, 60));
         List<Task<PeerLeaseRenewal>> renewals;
@@ -24,7 +22,7 @@ public sealed class ApplierBehindTests
             Commit(one, 1, InternalRequestKind.LeaseGrant, Messages.LeaseGrant(3, 60));
             renewals = [.. Enumerable.Range(1, 3).Select(id => one.Member.RenewLeaseAsync(new LeaseId(id), default).AsTask())];
 
-            Assert.Equal([isFast, false, false], renewals.Select(renewal => renewal.IsCompleted));
+            Assert.Equal([true, false, false], renewals.Select(renewal => renewal.IsCompleted));
             var confirmed = one.Member.Intake.ReadIndexAsync(waitsForApplier: false);
             Assert.Equal(Refusal.None, await confirmed.WaitAsync(Patience));
         }

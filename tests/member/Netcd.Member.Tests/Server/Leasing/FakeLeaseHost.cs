@@ -26,8 +26,6 @@ internal sealed class FakeLeaseHost : ILeaseHost
 
     public bool IsCaughtUp { get; set; } = true;
 
-    public bool IsDiskBehind => false;
-
     internal Func<Refusal> Read { get; set; } = () => Refusal.None;
 
     /// <summary>The result of a confirmation that does not wait for the applier; null for that of a read.</summary>

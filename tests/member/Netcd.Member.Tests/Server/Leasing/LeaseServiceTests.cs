@@ -49,21 +49,21 @@ public sealed class LeaseServiceTests
     }
 
     [Theory]
-    [InlineData(true,  7, false, Refusal.None)]
-    [InlineData(true,  7, true,  Refusal.TimeoutWaitAppliedIndex)]
-    [InlineData(true,  8, false, Refusal.TimeoutWaitAppliedIndex)]
-    [InlineData(false, 7, false, Refusal.TimeoutWaitAppliedIndex)]
-    public async Task A_fast_renewal_and_its_proof_pass_the_applier_only_for_a_known_lease_that_stays(
-        bool isFast, long lease, bool isRevoking, Refusal expected)
+    [InlineData(7, false, Refusal.None)]
+    [InlineData(7, true,  Refusal.TimeoutWaitAppliedIndex)]
+    [InlineData(8, false, Refusal.TimeoutWaitAppliedIndex)]
+    public async Task A_renewal_a_time_to_live_and_their_proof_pass_the_applier_only_for_a_known_lease_that_stays(
+        long lease, bool isRevoking, Refusal expected)
     {
         (_host.IsCaughtUp, _host.Applied, _host.IsRevoking) = (false, Refusal.TimeoutWaitAppliedIndex, isRevoking);
         (_host.Read, _host.Confirm) = (static () => Refusal.Timeout, static () => Refusal.None);
         var proof = new LeadershipProof(_host, _time, TimeSpan.FromSeconds(1));
-        var leases = new LeaseService(_host, _lessor, _peers, _leaders, proof) { RenewsFast = isFast };
+        var leases = new LeaseService(_host, _lessor, _peers, _leaders, proof);
 
         // The second renewal has the proof of the first.
         Assert.Equal(expected, (await leases.RenewHereAsync(new LeaseId(lease), default)).Refusal);
         Assert.Equal(expected, (await leases.RenewAsync(new LeaseId(lease), default)).Refusal);
+        Assert.Equal(expected, (await leases.TimesHereAsync(new LeaseId(lease), withKeys: false)).Refusal);
     }
 
     // A new leader may not have applied the grant yet, and a former one may never have received it.
@@ -217,8 +217,9 @@ public sealed class LeaseServiceTests
     }
 
     [Fact]
-    public async Task A_member_that_has_not_applied_its_log_answers_no_lease_request()
+    public async Task A_member_that_has_not_applied_a_revocation_answers_no_request_for_that_lease()
     {
+        _host.IsRevoking = true;
         _host.IsCaughtUp = false;
         _host.Applied = Refusal.TimeoutWaitAppliedIndex;
         Assert.Equal(_host.Applied, (await _leases.RenewAsync(Lease, default)).Refusal);
