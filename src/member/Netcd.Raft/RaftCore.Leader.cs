@@ -80,7 +80,7 @@ internal sealed partial class RaftCore
         {
             var progress = Tracker.Progress.At(i);
             var isAwaited = progress.Match < Log.LastIndex && progress.State != ProgressState.Snapshot;
-            progress.ChecksWithoutWrite = isAwaited ? progress.ChecksWithoutWrite + 1 : 0;
+            progress.ChecksWithoutWrite = isAwaited ? progress.ChecksWithoutWrite + (progress.RecentActive ? 1 : 0) : 0;
             progress.RecentActive &= Tracker.Progress.IdAt(i) == Id;
         }
     }

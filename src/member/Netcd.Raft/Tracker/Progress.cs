@@ -40,7 +40,7 @@ internal sealed class Progress(Inflights inflights)
     /// <summary>The last tick in which the answer to a heartbeat caused an append.</summary>
     public ulong ResumedAt { get; set; }
 
-    /// <summary>The quorum checks since its last acknowledgement at which it lacked entries.</summary>
+    /// <summary>The quorum checks since its last acknowledgement at which it answered, and lacked entries.</summary>
     public int ChecksWithoutWrite { get; set; }
 
     /// <summary>Whether it answers heartbeats, but its disk has written nothing for long.</summary>

@@ -62,8 +62,14 @@ internal sealed class PendingWrites(LogWriter writer, LogLoop loop, TimeProvider
     internal LogLoop Loop => loop;
 
     /// <summary>Takes the state of the log at the start. Any of its uncommitted entries may be a change.</summary>
-    internal void Begin(LogIndex commit, LogIndex last) =>
-        (_commit, _lastChange, _commitWait) = (commit, last, (commit, time.GetTimestamp(), false));
+    internal void Begin(LogIndex commit, LogIndex last)
+    {
+        (_commit, _lastChange) = (commit, last);
+        RestartCommitWait();
+    }
+
+    /// <summary>Called for a new leader, because the time without one says nothing about the disks.</summary>
+    internal void RestartCommitWait() => _commitWait = (_commit, time.GetTimestamp(), false);
 
     internal void Tick(TimeSpan electionTimeout, bool isAllCommitted)
     {

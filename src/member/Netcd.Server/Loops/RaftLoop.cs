@@ -625,6 +625,7 @@ internal sealed class RaftLoop : ILoop
         if (state.Role == RaftRole.Leader)
         {
             _status.Revocations.Clear();
+            _writes.RestartCommitWait();
         }
 
         UpdateSoleLeader();

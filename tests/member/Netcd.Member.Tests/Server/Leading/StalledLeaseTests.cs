@@ -96,6 +96,27 @@ public sealed class StalledLeaseTests
         RenewFor(cluster, seconds: 6);
     }
 
+    [Fact]
+    public void A_new_leader_does_not_take_the_time_without_a_leader_for_a_stall()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (old, next) = (cluster.Leader, cluster.Follower);
+        var (reader, nextId) = (3 - old - next, cluster[next].Member.Id);
+        cluster.Network.Filter = message => message.To == nextId && message.Type == Raft.Messages.MessageType.App;
+        _ = cluster[old].Put("a", "1");
+        cluster.Settle();
+        cluster.Stop(old);
+        cluster.Pass(4 * Second);
+        var read = cluster[reader].ReadIndex();
+        cluster.Network.Filter = static _ => true;
+
+        cluster.StepUntil(() => cluster.Leader == next);
+        cluster.Pass(Second / 20);
+
+        Assert.True(read.Result.IsCompleted);
+        Assert.Equal(Refusal.None, cluster.Until(read).Refusal);
+    }
+
     // Two leases of three seconds.
     private static TestCluster WithLeases(int size, out int leader)
     {
