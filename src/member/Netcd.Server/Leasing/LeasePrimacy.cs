@@ -15,8 +15,15 @@ internal sealed class LeasePrimacy(MemberCore core, Lessor lessor)
     /// Called in each tick in which this member could answer renewals. If the calls end, so does the time of the
     /// leases, half an election timeout later: a client that renews in time must not pay for a leader that stood still.
     /// </summary>
-    internal void KeepCounting() => lessor.Clock.RunFor(
-        TimeSpan.FromTicks(Math.Max(core.Options.ElectionTimeout.Ticks / 2, 2 * core.Options.TickInterval.Ticks)));
+    internal void KeepCounting()
+    {
+        // An application's test moves its own clock ahead on purpose, and that time must count.
+        if (core.Options is { ExpiryTime: null } options)
+        {
+            lessor.Clock.RunFor(
+                TimeSpan.FromTicks(Math.Max(options.ElectionTimeout.Ticks / 2, 2 * options.TickInterval.Ticks)));
+        }
+    }
 
     /// <summary>Called after the status shows the new leader.</summary>
     internal void Demote()
