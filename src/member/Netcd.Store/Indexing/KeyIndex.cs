@@ -332,6 +332,31 @@ public sealed class KeyIndex
         }
     }
 
+    /// <summary>
+    /// The records of a main revision that a compaction at that revision keeps. It walks over all keys. Thread safe.
+    /// </summary>
+    internal HashSet<Revision> KeptAt(long main)
+    {
+        HashSet<Revision> kept = [];
+        var history = Volatile.Read(ref _history);
+        lock (history.Tree.Gate)
+        {
+            history.Tombstones.CollectUpTo(main, kept);
+        }
+
+        kept.RemoveWhere(tombstone => tombstone.Main < main);
+        using var keys = OpenCursor([], [0], main);
+        while (keys.MoveNext())
+        {
+            if (keys.Current.Modified.Main == main)
+            {
+                kept.Add(keys.Current.Modified);
+            }
+        }
+
+        return kept;
+    }
+
     internal void Return(KeyCursor cursor)
     {
         lock (_poolLock)

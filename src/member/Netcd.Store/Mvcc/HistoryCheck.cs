@@ -17,6 +17,7 @@ internal sealed class HistoryCheck(StoreState state, Revision from, long toMain,
     private HistoryChecksums.Cursor _expected = state.Index.History.Checksums.Seek(from);
     private Revision _lowest = from;
     private bool _isStopped;
+    private HashSet<Revision>? _keptAtCompaction;
 
     public bool Visit(Revision revision, bool isTombstone, ReadOnlySpan<byte> storedKeyValue)
     {
@@ -55,7 +56,7 @@ internal sealed class HistoryCheck(StoreState state, Revision from, long toMain,
     {
         while (_expected is { IsOnRecord: true, Revision: var next } && next < end && next.Main <= _lastMain)
         {
-            if (next.Main > state.RemovedRevision)
+            if (IsKept(next))
             {
                 throw RecordLocator.Missing(next);
             }
@@ -63,4 +64,11 @@ internal sealed class HistoryCheck(StoreState state, Revision from, long toMain,
             _expected.MoveNext();
         }
     }
+
+    // Of its own revision, a compaction removes only the puts that this revision has superseded. Hardly any transaction
+    // does that, so the walk over the index is rare. A later compaction may begin during it.
+    private bool IsKept(Revision record) => record.Main > state.RemovedRevision
+        || (record.Main == state.RemovedRevision
+            && (_keptAtCompaction ??= state.Index.KeptAt(record.Main)).Contains(record)
+            && record.Main == state.RemovedRevision);
 }
