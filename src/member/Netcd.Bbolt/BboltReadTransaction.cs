@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Bbolt.Free;
 using Netcd.Bbolt.Pages;
 using Netcd.Bbolt.Reading;
 using Netcd.Bbolt.Walking;
@@ -15,6 +16,9 @@ public sealed class BboltReadTransaction : IDisposable
 {
     private readonly BboltDatabase _database;
     private int _disposed;
+
+    // Only known once a copy has met a bad sector.
+    private volatile PageSet? _used;
 
     internal BboltReadTransaction(BboltDatabase database, PageSource source)
     {
@@ -98,7 +102,8 @@ public sealed class BboltReadTransaction : IDisposable
     /// the state (etcd's snapshot body without its hash). Returns the number of bytes copied, 0 at the end.
     /// </summary>
     /// <param name="offset">Position in that file, from 0.</param>
-    /// <param name="destination">Filled as far as the file reaches.</param>
+    /// <param name="destination">Filled as far as the file reaches. An unreadable free page gives zeros.</param>
+    /// <exception cref="CorruptionException">The disk cannot read a page that is in use.</exception>
     public int CopyImage(long offset, Span<byte> destination)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
@@ -130,7 +135,15 @@ public sealed class BboltReadTransaction : IDisposable
         if (offset >= dataOffset)
         {
             var length = (int)Math.Min(destination.Length, SizeBytes - offset);
-            Source.Bytes(offset, length).CopyTo(destination);
+            try
+            {
+                Source.Bytes(offset, length).CopyTo(destination);
+            }
+            catch (CorruptionException)
+            {
+                CopyAroundBadSectors(offset, destination[..length]);
+            }
+
             return length;
         }
 
@@ -142,5 +155,36 @@ public sealed class BboltReadTransaction : IDisposable
         part = part[..Math.Min(part.Length, destination.Length)];
         part.CopyTo(destination);
         return part.Length;
+    }
+
+    private void CopyAroundBadSectors(long offset, Span<byte> destination)
+    {
+        while (!destination.IsEmpty)
+        {
+            var part = destination[..Math.Min(destination.Length, PageSizeBytes - (int)(offset % PageSizeBytes))];
+            try
+            {
+                Source.Bytes(offset, part.Length).CopyTo(part);
+            }
+            catch (CorruptionException)
+            {
+                if ((_used ??= FindUsedPages()).Contains((int)(offset / PageSizeBytes)))
+                {
+                    throw;
+                }
+
+                part.Clear();
+            }
+
+            offset += part.Length;
+            destination = destination[part.Length..];
+        }
+    }
+
+    private PageSet FindUsedPages()
+    {
+        var walk = BeginWalk(new WalkOptions());
+        walk.Continue(long.MaxValue);
+        return walk.Used;
     }
 }

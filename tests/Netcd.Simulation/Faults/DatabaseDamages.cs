@@ -104,7 +104,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
             await world.DelayAsync(TimeSpan.FromMilliseconds(200));
         }
 
-        // A snapshot would find a bad sector in a free page, and the clients of the last round expect no quarantine.
+        // A commit may reuse a free page with a bad sector, and the clients of the last round expect no quarantine.
         foreach (var machine in _suspects.Keys.Where(static machine => !machine.IsRemoved).ToList())
         {
             world.Tally.Add("harmless damages");
