@@ -5,8 +5,8 @@ using Netcd.Simulation.Cluster;
 namespace Netcd.Simulation.Checks;
 
 /// <summary>
-/// In one term, a leader sends a follower at most twice the bytes of the different entries among them. Each loss on that link, and
-/// each rejection, allows them once more.
+/// In one term, a leader sends a follower at most twice the bytes of the different entries among them. Each loss on that link allows
+/// them once more. A rejection allows them twice: in its probe, and again if an older acknowledgement follows, as in etcd.
 /// </summary>
 internal sealed class TrafficBudget(World world)
 {
@@ -21,7 +21,7 @@ internal sealed class TrafficBudget(World world)
     {
         if (message is { Type: MessageType.AppResp, Reject: true } && MachineOf(message.To) is { } leader)
         {
-            world.Network.Link(leader, run.Machine).Losses++;
+            world.Network.Link(leader, run.Machine).Losses += 2;
         }
 
         // A repeated probe at the start of the log has the first entry, once in a tick.

@@ -81,8 +81,17 @@ internal sealed class LogDamages(World world, Prng prng)
         if (prng.Percent(30) && records.Count > 0)
         {
             var at = prng.Pick(records).Offset + prng.Next(Frame.HeaderBytes);
-            _wrongLengths[machine] = (path, at, bytes[at]);
+            var right = bytes[at];
             bytes[at] ^= (byte)(1 << prng.Next(8));
+
+            // Zeros up to the end of a sector are byte for byte what a lost sector leaves, which is the other fault.
+            var length = at - (at % Frame.HeaderBytes);
+            if ((length + Frame.HeaderBytes) % Frame.SectorBytes == 0 && BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(length)) == 0)
+            {
+                return;
+            }
+
+            _wrongLengths[machine] = (path, at, right);
             Write(machine, path, bytes, $"a bit of the length at {at}");
             world.Tally.Add("damaged lengths");
         }
