@@ -241,6 +241,10 @@ internal sealed partial class RaftCore
         {
             HandleVote(message);
         }
+        else if (message.Type == MessageType.VoteResp && _ballot is { } ballot)
+        {
+            HandleLateVote(message, ballot);
+        }
 
         return StepResult.Accepted;
     }
@@ -252,6 +256,22 @@ internal sealed partial class RaftCore
     /// </summary>
     private bool IsOldPreVote(Message message) =>
         message.Type == MessageType.PreVoteResp && !message.Reject && message.Term != Term.Next;
+
+    /// <summary>
+    /// A pre-candidate still has the term, the vote and the log of its campaign, so it can still win that. Otherwise a
+    /// voter whose sync takes longer than an election timeout would never vote in time, as in etcd.
+    /// </summary>
+    private void HandleLateVote(Message message, Dictionary<MemberId, bool> ballot)
+    {
+        ballot.TryAdd(message.From, !message.Reject);
+        if (Tracker.Config.Voters.VoteResult(ballot) == VoteResult.Won)
+        {
+            _logger.Write(RaftLogLevel.Information, $"{Id} received the last vote for term {Term} after its timeout");
+            Role = RaftRole.Candidate;
+            BecomeLeader();
+            BroadcastAppend();
+        }
+    }
 
     private void HandleVote(Message message)
     {

@@ -46,6 +46,9 @@ internal sealed partial class RaftCore
     // Leader only. Index of the newest conf change that may be unapplied. The next one is rejected until it is applied.
     private LogIndex _pendingConfIndex;
 
+    // Pre-candidate only. The votes for this term, if this member was its candidate until the election timed out.
+    private Dictionary<MemberId, bool>? _ballot;
+
     private RaftReadQueue _reads = new();
     private List<Message> _postponedReads = [];
 
@@ -337,6 +340,7 @@ internal sealed partial class RaftCore
     private void BecomePreCandidate()
     {
         Invariant.Check(!IsLeader, $"invalid transition [leader -> pre-candidate]");
+        _ballot = Role == RaftRole.Candidate ? new(Tracker.Votes) : _ballot;
         Tracker.ResetVotes();
         Leader = MemberId.None;
         Role = RaftRole.PreCandidate;
@@ -377,6 +381,7 @@ internal sealed partial class RaftCore
         _randomizedElectionTicks = _options.ElectionTicks + _random.Next(_options.ElectionTicks)
             + (_options.CampaignsLast ? _options.ElectionTicks : 0);
         Tracker.ResetVotes();
+        _ballot = null;
         var last = Log.LastIndex;
         for (var i = 0; i < Tracker.Progress.Count; i++)
         {

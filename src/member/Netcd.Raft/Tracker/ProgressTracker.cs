@@ -40,6 +40,8 @@ internal sealed class ProgressTracker(int inflightMessagesMax, ulong inflightByt
         return Config.Voters.VoteResult(_active) == VoteResult.Won;
     }
 
+    public IReadOnlyDictionary<MemberId, bool> Votes => _votes;
+
     public void ResetVotes() => _votes.Clear();
 
     /// <summary>Records a vote; only a member's first one counts.</summary>
