@@ -94,10 +94,9 @@ internal sealed class PendingWrites(LogWriter writer, LogLoop loop, TimeProvider
         Bytes += BytesOf(append);
         foreach (ref readonly var entry in append.Entries.Span)
         {
-            if (entry.Type != EntryType.Normal)
-            {
-                _lastChange = LogIndex.Max(_lastChange, entry.Index);
-            }
+            // An entry replaces all later ones.
+            _lastChange = entry.Type != EntryType.Normal ? entry.Index
+                : LogIndex.Min(_lastChange, entry.Index.Previous);
         }
 
         if (append.HardState is { } state && state.Commit > _commit)

@@ -31,6 +31,25 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
 
     public void Dispose() => _log.Dispose();
 
+    [Theory]
+    [InlineData(6, false)]
+    [InlineData(7, true)]
+    public void A_change_of_members_that_was_overwritten_holds_up_no_commit(ulong overwrittenFrom, bool waits)
+    {
+        var writes = NewLoop(new ConfState { Voters = [new MemberId(1)] }).Writes;
+        static Entry At(ulong term, ulong index, EntryType type) => new(new Term(term), new LogIndex(index), type, default);
+
+        writes.Add(new StorageAppend(1) { MustSync = true, Entries = new[] { At(1, 6, EntryType.ConfChange), At(1, 7, EntryType.ConfChange) } });
+        writes.Add(new StorageAppend(2)
+        {
+            MustSync = true,
+            Entries = new[] { At(2, overwrittenFrom, EntryType.Normal) },
+            HardState = new HardState(new Term(2), MemberId.None, new LogIndex(6)),
+        });
+
+        Assert.Equal(waits, writes.CommitsChange);
+    }
+
     [Fact]
     public async Task An_answered_read_does_not_wait_for_the_write_of_the_same_batch()
     {
