@@ -13,7 +13,12 @@ public sealed class LeaderImageDamageTests
         var leader = cluster.Leader;
         using (var image = cluster[leader].Member.Store.OpenImage(mayEnd: false))
         {
-            cluster.DiskOf(leader).BreakBlock("/data/member/snap/db", image.LengthBytes - 1, isCached: false);
+            // Some of them are in use.
+            for (var at = image.LengthBytes - 1; at > 2 * Store.Storage.Backend.NewDatabasePageBytes; at -= 4096)
+            {
+                cluster.DiskOf(leader).BreakBlock("/data/member/snap/db", at, isCached: false);
+            }
+
             Assert.Throws<CorruptionException>(() => image.Read(0, new byte[image.LengthBytes]));
         }
 
