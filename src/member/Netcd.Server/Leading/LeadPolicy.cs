@@ -23,6 +23,9 @@ internal sealed record LeadPolicy(
     private const double HungTime = 0.8;
     private const double HungTimeIfDeclined = 1.5;
 
+    // Nobody renews leases during an election, so a hung leader is better than a wait for a still slower voter.
+    private const double VoteTimeMax = 4;
+
     // A transfer that fails holds up all writes for one election timeout.
     private const double RetryTime = 1.5;
     private const double EvidenceAgeMax = 5;
@@ -67,10 +70,8 @@ internal sealed record LeadPolicy(
         {
             Stop => voter.IsConnected || voter.Standing is not null,
             Quarantine or LostEntries => voter.Standing is not null,
-
-            // The longer the stall lasts, the slower an election is worth trying.
             HungDisk => Stall >= (voter.Standing is { Declines: false } ? HungTime : HungTimeIfDeclined)
-                && SlowFactor * voter.Took < Stall && MayOthersVote(within: Math.Clamp(Stall / 2, 1, 4)),
+                && SlowFactor * voter.Took < Stall && MayOthersVote(within: VoteTimeMax),
             _ => voter.Standing is { Declines: false } && QuorumTook < KeepUpTime
                 && voter.Took < (Reason == SlowDisk ? (Find(Self)?.Took ?? TimedEntryAge) / SlowFactor : KeepUpTime),
         };

@@ -119,6 +119,7 @@ public sealed class SuccessorTests
     [InlineData(700)]
     [InlineData(900)]
     [InlineData(1100)]
+    [InlineData(1500)]
     public void A_hung_leader_hands_over_although_the_election_needs_a_slow_follower(int milliseconds)
     {
         using var cluster = TestCluster.Found(3);
@@ -126,7 +127,8 @@ public sealed class SuccessorTests
         Slow(cluster, 3 - old - quick, milliseconds);
         cluster.ProcessOf(old).DiskHangsUntil = Long;
 
-        Write(cluster, quick, seconds: 10);
+        // The timed entry and the vote may each wait for a sync that has just begun.
+        Write(cluster, quick, seconds: 2 + (4 * milliseconds / 1000.0));
 
         Assert.Equal(quick, cluster.Leader);
     }
