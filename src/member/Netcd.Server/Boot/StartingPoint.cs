@@ -43,6 +43,12 @@ internal sealed record StartingPoint(Snapshot Snapshot, LogIndex MembersIndex, L
             valid = WriteAheadLog.ValidSnapshots(disk, wal, oldest, out commit);
         }
 
+        // If the log confirms no file, its last record is older than all of them.
+        if (oldest > LogIndex.Zero && !valid.Any(record => record.Index >= oldest))
+        {
+            valid = WriteAheadLog.ValidSnapshots(disk, wal, LogIndex.Zero, out commit);
+        }
+
         var problems = new List<Exception>();
         var file = snapshots.LoadNewest(valid, problems) ?? Snapshot.Empty;
         problems.ForEach(problem => warn(problem.Message));
