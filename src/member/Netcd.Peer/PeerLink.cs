@@ -222,6 +222,12 @@ internal sealed class PeerLink : IAsyncDisposable
         Volatile.Write(ref _beatAt, now);
         Outgoing(StreamKind.Message)?.Beat(isLate);
         Outgoing(StreamKind.MsgApp)?.Beat(isLate);
+
+        // A request can time out after the streams are back. In etcd the peer then stays inactive until they break.
+        if (ActiveSince is null && IsWhole)
+        {
+            OnActive(isStream: true);
+        }
     }
 
     public void CheckSilence(bool isLate)

@@ -85,8 +85,8 @@ internal sealed record LeadPolicy(
             && (hasSuccessor || Voters.All(voter => voter.IsConnected || voter.Id == Self));
 
     // A vote needs a disk. Nothing is known of a voter that is out of reach, or waits for the leader's disk.
-    private bool MayOthersVote(double within) => Voters.Count / 2 < Voters.Count(voter =>
-        voter.Id != Self && (voter.Took < within || !voter.IsConnected || voter.NeedsDisk));
+    private bool MayOthersVote(double within) => Voters.Count / 2 < Voters.Count(voter => voter.Id != Self
+        && (voter.Took < within || voter is { IsConnected: false, Standing: null } or { NeedsDisk: true }));
 
     private Voter? Find(MemberId id) => Voters.FirstOrDefault(voter => voter.Id == id);
 

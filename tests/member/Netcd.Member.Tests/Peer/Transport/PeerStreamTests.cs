@@ -86,6 +86,20 @@ public sealed class PeerStreamTests
     }
 
     [Fact]
+    public async Task A_peer_with_working_streams_is_active_again_after_an_old_request_has_failed()
+    {
+        await using var a = await TestPeer.StartAsync(1);
+        await using var b = await TestPeer.StartAsync(2);
+        await ConnectAsync(a, b);
+        var link = a.Transport.FindPeer(b.Host.Id)!;
+
+        link.OnInactive("pipeline", "", "timed out", isBroken: false);
+        link.Beat(isLate: false);
+
+        Assert.NotNull(link.ActiveSince);
+    }
+
+    [Fact]
     public async Task A_member_that_was_suspended_keeps_its_streams()
     {
         var time = new ManualTime();

@@ -134,6 +134,19 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    public void A_hung_leader_stays_beside_a_hung_follower_that_answers_although_a_request_to_it_has_failed()
+    {
+        using var cluster = TestCluster.Found(3);
+        var (old, quick) = (cluster.Leader, cluster.Follower);
+        cluster.TransportOf(old).HasFailedRequests = true;
+        cluster.ProcessOf(old).DiskHangsUntil = cluster.ProcessOf(3 - old - quick).DiskHangsUntil = Long;
+
+        Write(cluster, quick, seconds: 10);
+
+        Assert.Equal(old, cluster.Leader);
+    }
+
+    [Fact]
     public void A_hung_follower_does_not_keep_a_leader_that_cannot_reach_a_quorum_of_working_disks()
     {
         using var cluster = TestCluster.Found(5);
