@@ -57,10 +57,10 @@ internal sealed class HandOver(MemberCore core, RaftNode node, RequestIntake int
     /// <summary>Called in each tick, and when a standing has arrived.</summary>
     internal void Look(PendingWrites writes)
     {
-        // The write of a trial must not cause the next one, for ever.
-        var isBehind = writes.IsBusy && node.FurthestMatch() > node.DurableIndex
-            && (node.LastIndex > _lastTrial || Race.TimedAt > writes.BusySince);
-        var stalled = isBehind ? Race.Age(writes.BusySince) : 0;
+        // The write of a trial must not cause the next one, for ever. So it only counts if it takes very long.
+        var stalled = writes.IsBusy && node.FurthestMatch() > node.DurableIndex ? Race.Age(writes.BusySince) : 0;
+        var isTrial = node.LastIndex <= _lastTrial && Race.TimedAt <= writes.BusySince;
+        stalled = isTrial && stalled < LeadPolicy.HungTimeIfDeclined ? 0 : stalled;
         var reason = ReasonOf(stalled);
         var (move, target) = reason == None ? default : Observe(reason, stalled).Decide();
         _lacksSuccessor = reason is Quarantine or Stop && move == LeadPolicy.Move.NoSuccessor;

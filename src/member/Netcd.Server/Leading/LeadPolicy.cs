@@ -21,7 +21,7 @@ internal sealed record LeadPolicy(
 
     // A little less than etcd's followers wait at least for a silent leader, and a little more than on average.
     private const double HungTime = 0.8;
-    private const double HungTimeIfDeclined = 1.5;
+    internal const double HungTimeIfDeclined = 1.5;
 
     // Nobody renews leases during an election, so a hung leader is better than a wait for a still slower voter.
     private const double VoteTimeMax = 4;

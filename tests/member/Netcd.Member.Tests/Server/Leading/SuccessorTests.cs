@@ -147,6 +147,25 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    public void An_idle_leader_hands_over_if_its_disk_hangs_in_the_write_of_its_own_trial()
+    {
+        using var cluster = TestCluster.Found(3);
+        var old = cluster.Leader;
+        cluster.Pass(Seconds(2));
+        cluster.ProcessOf(old).DiskHangsUntil = cluster.ProcessOf(old).Scheduler.Now + Seconds(0.7);
+        _ = cluster[old].Put("k", "v");
+        var durable = cluster[old].Member.RaftLoop.Node.DurableIndex;
+        cluster.StepUntil(() => cluster[old].Member.RaftLoop.Node.DurableIndex > durable);
+        cluster.ProcessOf(old).DiskHangsUntil = Long;
+        Assert.Equal(old, cluster.Leader);
+
+        cluster.Pass(Seconds(2));
+
+        Assert.NotEqual(old, cluster.Leader);
+        Assert.NotEqual(-1, cluster.Leader);
+    }
+
+    [Fact]
     public void A_hung_follower_does_not_keep_a_leader_that_cannot_reach_a_quorum_of_working_disks()
     {
         using var cluster = TestCluster.Found(5);
