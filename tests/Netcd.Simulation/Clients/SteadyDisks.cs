@@ -21,6 +21,9 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan QuickDisk = TimeSpan.FromMilliseconds(100);
 
+    // A vote may wait for two syncs, of up to twice this time each.
+    private static readonly TimeSpan VotingDisk = TimeSpan.FromMilliseconds(250);
+
     // A new leader extends a lease by two election timeouts. The rest is for its first entry and for the revocation.
     private static readonly TimeSpan EndMax = Ttl + TimeSpan.FromSeconds(2 + 2);
 
@@ -125,6 +128,14 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
         if (_leadersDisk is { } slow)
         {
             runs.ForEach(run => run.Process.Pace = run.Process.Pace with { Disk = run == leader ? slow : TimeSpan.FromMilliseconds(1) });
+        }
+
+        // Raft promises no time for an election in which a needed vote can take longer than the timeout. One that needs a hung disk
+        // must not have begun.
+        var working = runs.FindAll(run => run.Process.DiskHangsUntil <= World.Now);
+        if (leader is null && working.Count > _voters.Count / 2 && working.Count(static run => run.Process.Pace.Disk <= VotingDisk) <= _voters.Count / 2)
+        {
+            _renewedAt += Step;
         }
 
         // A member that has too many unwritten entries stands still.
