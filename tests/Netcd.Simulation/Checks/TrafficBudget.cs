@@ -14,6 +14,7 @@ internal sealed class TrafficBudget(World world)
     private const int EntryBytes = 16;
 
     private readonly Dictionary<(MemberRun Leader, Machine To, MemberRun? Follower, Term Term), Sent> _sent = [];
+    private readonly Dictionary<(MemberRun Leader, Machine To, Term Term), int> _lossesBefore = [];
 
     public void Start() => world.Cluster.Sending += OnSending;
 
@@ -32,7 +33,10 @@ internal sealed class TrafficBudget(World world)
         }
 
         var (link, key) = (world.Network.Link(run.Machine, follower), (run, follower, follower.Run, message.Term));
-        var sent = _sent.TryGetValue(key, out var known) ? known : _sent[key] = new Sent(link.Losses);
+
+        // A rejection may arrive after the follower's process has ended.
+        _lossesBefore.TryAdd((run, follower, message.Term), link.Losses);
+        var sent = _sent.TryGetValue(key, out var known) ? known : _sent[key] = new Sent(_lossesBefore[(run, follower, message.Term)]);
         foreach (var entry in message.Entries.Span)
         {
             sent.Bytes += EntryBytes + entry.Data.Length;

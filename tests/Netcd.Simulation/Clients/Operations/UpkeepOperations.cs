@@ -15,7 +15,7 @@ namespace Netcd.Simulation.Clients.Operations;
 /// <summary>Defragmentation, erasure, hashes, status, lists of clients, and alarms.</summary>
 internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
 {
-    private readonly Dictionary<(long Compacted, long Revision), uint> _hashes = [];
+    private readonly Dictionary<(long Compacted, long Revision, bool IsOfCompaction), uint> _hashes = [];
     private int _defragmentations;
 
     private Prng Prng => side.Prng;
@@ -106,14 +106,12 @@ internal sealed class UpkeepOperations(ClientSide side, KeyRequests requests)
             return;
         }
 
-        // etcd's hash of a revision that writes a key twice has no simple rule. Members must agree on it all the same.
-        if (!_hashes.TryGetValue((compacted, revision), out var expected))
-        {
-            _hashes[(compacted, revision)] = expected = Model.Keys.HasDoubleWrites ? response.Hash : ModelHash.Of(Model.Keys, compacted, revision);
-        }
+        // etcd's hash of a revision that writes a key twice has no simple rule. Members must agree on each kind of it all the same.
+        uint Expected(bool isOfCompaction) => _hashes.TryGetValue((compacted, revision, isOfCompaction), out var known) ? known
+            : _hashes[(compacted, revision, isOfCompaction)] = Model.Keys.HasDoubleWrites ? response.Hash : ModelHash.Of(Model.Keys, compacted, revision, isOfCompaction);
 
-        var mayBeOfCompaction = revision <= Model.Now.CompactRevision && !Model.Keys.HasDoubleWrites;
-        if (response.Hash != expected && !(mayBeOfCompaction && response.Hash == ModelHash.Of(Model.Keys, compacted, revision, isOfCompaction: true)))
+        var expected = Expected(isOfCompaction: false);
+        if (response.Hash != expected && !(revision <= Model.Now.CompactRevision && response.Hash == Expected(isOfCompaction: true)))
         {
             side.Judge.Fail("hash", call, $"expected {expected}, got {MessageText.Of(response)}");
         }
