@@ -52,13 +52,16 @@ internal sealed class HandOverChecks(World world)
         seen.UncommittedSince = node.CommitIndex == node.LastIndex ? null
             : node.CommitIndex > seen.Commit ? world.Now
             : seen.UncommittedSince ?? world.Now;
-        if (seen.BehindSince is null || node.DurableIndex != seen.Durable || handOvers > seen.HandOvers
+
+        // A write of the commit index alone also shows that the disk does not hang.
+        var written = (node.DurableIndex, run.Member.RaftLoop.Writes.Loop.Completed);
+        if (seen.BehindSince is null || written != seen.Written || handOvers > seen.HandOvers
             || world.Now - seen.UncommittedSince > CommitWaitMax || !CanAct(run))
         {
             seen.OutrunSince = world.Now;
         }
 
-        (seen.Commit, seen.Durable, seen.HandOvers) = (node.CommitIndex, node.DurableIndex, handOvers);
+        (seen.Commit, seen.Written, seen.HandOvers) = (node.CommitIndex, written, handOvers);
         if (world.Now - seen.OutrunSince > OutrunMax && run.Process.PausedUntil <= seen.OutrunSince)
         {
             world.Fail("hand-over", $"{run.Machine.Name} still leads, although only its followers have written since {seen.OutrunSince}");
@@ -73,7 +76,7 @@ internal sealed class HandOverChecks(World world)
     {
         public LogIndex Commit { get; set; }
 
-        public LogIndex Durable { get; set; }
+        public (LogIndex Durable, long Writes) Written { get; set; }
 
         public int HandOvers { get; set; }
 
