@@ -33,11 +33,15 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
     private TimeSpan _renewedAt;
     private TimeSpan _expiringSince;
     private bool _mayRenewalsWait;
+    private (TimeSpan At, int Moves) _begun;
 
     // What leading does to a disk; null if nothing.
     private TimeSpan? _leadersDisk;
 
     private World World => side.World;
+
+    private int PlannedMoves => _voters.Where(static link => link.Run.IsOpen).Select(static link => link.Run.Member.HandOver.Counts)
+        .Sum(static counts => counts[(int)HandOverReason.Priority] + counts[(int)HandOverReason.SlowDisk]);
 
     public async Task RunAsync()
     {
@@ -62,8 +66,9 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
         Begin(end);
         await WorkAsync(renewed, abandoned, () => World.Now < end);
 
-        // Each voter may lead and turn out to be slow, and once more after each rest. A priority may move the lead before and after that.
-        var rounds = _leadersDisk is null ? 1 : Enumerable.Range(0, 9).Count(rests => Enumerable.Range(1, rests).Sum(LeadPolicy.Rest) < 40);
+        // Each voter may lead and turn out to be slow. If leading makes it slow, or it has a priority, it may do so again after each rest.
+        var rounds = _leadersDisk is null && World.Setup.LeaderPriorities.Count <= 1 ? 1
+            : Enumerable.Range(0, 9).Count(rests => Enumerable.Range(1, rests).Sum(LeadPolicy.Rest) < 40);
         if (_terms.Count > (rounds * _voters.Count) + 2)
         {
             World.Fail("lead settles", $"{_terms.Count} terms had a leader, although the disks did not change");
@@ -79,6 +84,7 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
     {
         // As in etcd, a renewal after a checkpoint needs an entry.
         _mayRenewalsWait = World.Setup.Options.LeaseCheckpoints;
+        _begun = (World.Now, PlannedMoves);
         var forAll = prng.Next(10);
         if (forAll >= 8)
         {
@@ -137,6 +143,9 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
         {
             _renewedAt += Step;
         }
+
+        // The evidence for a move may be half an election timeout old, and thus from before the fault (ADR 24).
+        _mayRenewalsWait |= World.Now - _begun.At <= 3 * Step && PlannedMoves > _begun.Moves;
 
         // A member that has too many unwritten entries stands still.
         _mayRenewalsWait |= runs.Exists(static run => run.Member.RaftLoop.Writes.IsFull);
