@@ -161,7 +161,9 @@ public sealed class CommandLineProgram
         }
     }
 
-    private void ShowHelp(Command command)
+    private void ShowHelp(Command command) => ShowPage(command, isAsked: true);
+
+    private void ShowPage(Command command, bool isAsked)
     {
         if (_style == HelpStyle.CobraWithSummary && command.Summary.Length > 0)
         {
@@ -169,7 +171,8 @@ public sealed class CommandLineProgram
         }
 
         var own = OwnHelp?.Invoke();
-        _console.Write(_style == HelpStyle.Etcd ? EtcdPage.Of(command, _version, own) : CobraPage.Of(command, own));
+        _console.Write(
+            _style == HelpStyle.Etcd ? EtcdPage.Of(command, _version, own, isAsked) : CobraPage.Of(command, own));
         _console.Flush();
     }
 
@@ -178,7 +181,7 @@ public sealed class CommandLineProgram
     {
         if (_style == HelpStyle.Etcd)
         {
-            ShowHelp(command);
+            ShowPage(command, isAsked: false);
             return;
         }
 

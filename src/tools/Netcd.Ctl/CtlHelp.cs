@@ -1,5 +1,6 @@
 using Netcd.CommandLine.Help;
 using Netcd.Commands;
+using Netcd.Ctl.Nodes;
 
 namespace Netcd.Ctl;
 
@@ -9,7 +10,6 @@ internal static class CtlHelp
     private const string Note = """
         This is netcd's etcdctl. It adds the output format -w yaml, and the commands below.
         "etcdctl COMMAND --help" describes each of them, with examples.
-        With --node, any command finds the endpoint and the certificates of the member on this machine.
         """;
 
     public static OwnHelp Create()
@@ -48,6 +48,9 @@ internal static class CtlHelp
             shared.Keys(("edit", "Change a value in $EDITOR", "etcdctl edit /app/config")),
             shared.Objects(
                 ("k8s restore", "See what a namespace lacks compared with a backup; --yes writes it",
-                    "etcdctl k8s restore -n logging --from=backups")));
+                    "etcdctl k8s restore -n logging --from=backups")))
+        {
+            Options = [NodeFlag.Help],
+        };
     }
 }

@@ -1,4 +1,5 @@
 using Netcd.CommandLine;
+using Netcd.Ctl.Nodes;
 
 namespace Netcd.Ctl;
 
@@ -18,6 +19,12 @@ internal static class EtcdctlProgram
             {
                 console.WriteErrorLine($"unsupported API version: {api}");
                 return ExitCodes.Error;
+            }
+
+            if (DetachedValue.Refusal(arguments) is { } refusal)
+            {
+                console.WriteErrorLine($"Error: {refusal}");
+                return ExitCodes.BadArguments;
             }
 
             return await CommandLineProgram.RunToolAsync(arguments, console, release => Create(release, console));

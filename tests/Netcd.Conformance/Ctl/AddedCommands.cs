@@ -28,7 +28,7 @@ internal static partial class AddedCommands
         text.Contains("\nCOMMANDS:\n", StringComparison.Ordinal)
             || text.Contains("\nDid you mean this?\n", StringComparison.Ordinal)
                 ? RemoveFrom(text)
-                : OwnVersion().Replace(text, "");
+                : OwnVersion().Replace(OwnSections().Replace(text, ""), "");
 
     [GeneratedRegex(@"^ +--(?:no-clobber|promote|wait-timeout|yes)\W.*\n|^\treplace\t.*\n|(?<=\t)\t+", RegexOptions.Multiline)]
     private static partial Regex AddedFlagOrTab();

@@ -49,6 +49,14 @@ public sealed class CtlHelpTests
     }
 
     [Theory]
+    [InlineData("--help")]
+    [InlineData("del --help")]
+    [InlineData("help member remove")]
+    [InlineData("doctor -h")]
+    public async Task Help_lists_the_additional_flags(string line) =>
+        Assert.Matches(@"\nGLOBAL OPTIONS \(netcd\):\n\t--node\[=FILE\]\t", (await CtlTool.Netcd.RunAsync(line.Split(' '))).Success);
+
+    [Theory]
     [MemberData(nameof(Lines))]
     public async Task Command_lines_are_answered_like_by_real_etcdctl(string line)
     {

@@ -7,7 +7,11 @@ namespace Netcd.CommandLine.Help;
 /// <summary>Formats the help page of a command in the layout of etcd's tools (pkg/cobrautl/help.go).</summary>
 public static class EtcdPage
 {
-    public static string Of(Command command, ProgramVersion version, OwnHelp? own = null)
+    /// <param name="command">The command.</param>
+    /// <param name="version">The version for the page of a group.</param>
+    /// <param name="own">The help for netcd's additions.</param>
+    /// <param name="isAsked">False for the page that follows an error, which must equal Go's.</param>
+    public static string Of(Command command, ProgramVersion version, OwnHelp? own = null, bool isAsked = true)
     {
         own ??= OwnHelp.None;
         var page = new StringBuilder();
@@ -41,6 +45,7 @@ public static class EtcdPage
         AppendLines(page, "EXAMPLES", [.. own.ExampleLines(command)]);
         AppendFlags(page, "OPTIONS", command.LocalFlags());
         AppendFlags(page, "GLOBAL OPTIONS", command.InheritedFlags());
+        AppendLines(page, "GLOBAL OPTIONS (netcd)", isAsked ? [.. own.Options] : []);
         return TabWriter.Align(page.Append('\n').ToString());
     }
 

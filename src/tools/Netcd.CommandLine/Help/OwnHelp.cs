@@ -12,6 +12,9 @@ public sealed class OwnHelp(string note, params HelpGroup[] groups)
 
     public string Note => note;
 
+    /// <summary>The flags that netcd adds to every command, each with a tab before its description.</summary>
+    public IReadOnlyList<string> Options { get; init; } = [];
+
     /// <summary>Whether netcd has added the command, or all commands below it.</summary>
     public bool IsOwn(Command command) => command.Run is null
         ? command.Children is [_, ..] children && children.All(IsOwn)

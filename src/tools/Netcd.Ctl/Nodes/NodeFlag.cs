@@ -18,9 +18,11 @@ internal static class NodeFlag
 {
     public const string Name = "node";
 
+    public const string Help = $"--{Name}[=FILE]\tuse the member on this machine, or the one whose settings FILE has";
+
     private static NodeFiles Files => NodeFiles.OfMachine;
 
-    /// <summary>It is hidden, because the help pages of etcd's commands must equal Go's.</summary>
+    /// <summary>It is hidden among the flags of etcd. Help pages list it after them.</summary>
     public static void AddTo(FlagSet flags) => flags.Add(
         new Flag(Name, '\0', "use the member on this machine", new NodeValue()) { IsHidden = true });
 
