@@ -7,38 +7,43 @@ public static class SecretArguments
 
     private static readonly string[] Flags = ["discovery-password", "discovery-user"];
 
-    /// <summary>Replaces the values of flags that hold secrets with asterisks.</summary>
+    private static readonly string[] EndpointFlags = ["endpoints", "discovery-endpoints"];
+
+    /// <summary>Replaces the values of flags that hold secrets, and passwords in endpoints, with asterisks.</summary>
     public static IEnumerable<string> Hide(IEnumerable<string> arguments)
     {
-        var isNext = false;
+        var flag = "";
         foreach (var argument in arguments)
         {
             var name = argument.StartsWith('-') ? argument.TrimStart('-') : "";
             var equals = name.IndexOf('=', StringComparison.Ordinal);
-            if (isNext)
+            if (flag.Length > 0)
             {
-                yield return Hidden;
+                yield return Shown(flag, argument);
             }
-            else if (equals > 0 && IsSecret(name[..equals]))
+            else if (equals > 0)
             {
-                yield return argument[..(argument.IndexOf('=', StringComparison.Ordinal) + 1)] + Hidden;
+                var value = name[(equals + 1)..];
+                yield return argument[..^value.Length] + Shown(name[..equals], value);
             }
             else
             {
                 yield return argument;
             }
 
-            isNext = !isNext && IsSecret(name);
+            flag = flag.Length == 0 && (Flags.Contains(name) || EndpointFlags.Contains(name)) ? name : "";
         }
     }
 
     /// <summary>Returns a variable's value, or asterisks if the variable's name suggests a secret.</summary>
     public static string Hide(string variable, string value) =>
-        IsSecret(variable["ETCD_".Length..].ToLowerInvariant().Replace('_', '-'))
-        || variable.Contains("PASSWORD", StringComparison.OrdinalIgnoreCase)
+        variable.Contains("PASSWORD", StringComparison.OrdinalIgnoreCase)
         || variable.Contains("SECRET", StringComparison.OrdinalIgnoreCase)
             ? Hidden
-            : value;
+            : Shown(variable["ETCD_".Length..].ToLowerInvariant().Replace('_', '-'), value);
 
-    private static bool IsSecret(string flag) => Flags.Contains(flag, StringComparer.Ordinal);
+    private static string Shown(string flag, string value) =>
+        Flags.Contains(flag) ? Hidden
+        : EndpointFlags.Contains(flag) ? EndpointSecrets.HideAll(value)
+        : value;
 }

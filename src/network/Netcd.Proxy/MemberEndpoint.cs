@@ -12,7 +12,8 @@ public sealed record MemberEndpoint(string Host, int Port)
         var address = scheme < 0 ? text : text[(scheme + 3)..].TrimEnd('/');
         var colon = address.LastIndexOf(':');
         var host = colon < 0 ? "" : address[..colon].Trim('[', ']');
-        var isGood = int.TryParse(address.AsSpan(colon + 1), out var port) && port is > 0 and < 65536 && colon > 0;
+        var isGood = int.TryParse(address.AsSpan(colon + 1), out var port) && port is > 0 and < 65536 && colon > 0
+            && !text.Contains('@');
         endpoint = new MemberEndpoint(host, port);
         return isGood;
     }

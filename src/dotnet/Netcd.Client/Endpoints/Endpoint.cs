@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 
 namespace Netcd.Client.Endpoints;
@@ -42,6 +43,7 @@ internal sealed record Endpoint(string Text, Uri Address, string ServerName, boo
         }
 
         if (scheme is not ("" or "http" or "https")
+            || EndpointSecrets.CutsAddress(text)
             || !GoUrl.TryParse($"{(isTls ? "https" : "http")}://{Dialled(authority)}", out var address)
             || address.Host.Length == 0)
         {

@@ -1,5 +1,4 @@
-using System.Buffers;
-using System.Net;
+using Netcd.Base;
 
 namespace Netcd.Client.Endpoints;
 
@@ -11,45 +10,9 @@ namespace Netcd.Client.Endpoints;
 /// </example>
 public static class ShownEndpoint
 {
-    private const string Hidden = "***";
-
-    private static readonly SearchValues<char> Ends = SearchValues.Create(";=?#");
-
     /// <summary>
     /// Returns the endpoint with stars for all that may be a secret: a user before an at sign, a port that is no
     /// number, a query, and the settings of a connection string. The text need not be a valid endpoint.
     /// </summary>
-    public static string Of(string endpoint)
-    {
-        ArgumentNullException.ThrowIfNull(endpoint);
-        if (Endpoint.IsUnix(endpoint))
-        {
-            // A path may have any character, but not a setting after a separator.
-            return endpoint.AsSpan().IndexOfAny(";, ") is >= 0 and var end && endpoint.IndexOf('=', end) >= 0
-                ? endpoint[..(end + 1)] + Hidden
-                : endpoint;
-        }
-
-        var start = endpoint.IndexOf("://", StringComparison.Ordinal) is >= 0 and var separator
-            && endpoint[..separator].All(char.IsAsciiLetterOrDigit)
-                ? separator + 3
-                : 0;
-        var (scheme, rest) = (endpoint[..start], endpoint[start..]);
-        var cut = rest.AsSpan().IndexOfAny(Ends);
-        var at = rest.LastIndexOf('@');
-        if (cut >= 0 && at > cut)
-        {
-            // Either part may be a password.
-            return scheme + Hidden;
-        }
-
-        var address = rest[(at + 1)..(cut < 0 ? rest.Length : cut)];
-        var user = at < 0 ? "" : $"{Hidden}@";
-        var colon = address.IndexOf(':', address.IndexOf(']', StringComparison.Ordinal) + 1);
-        return colon >= 0 && MayBeUser(address[..colon]) && !address[(colon + 1)..].Split('/')[0].All(char.IsAsciiDigit)
-            ? $"{scheme}{user}{address[..colon]}:{Hidden}"
-            : $"{scheme}{user}{address}{(cut < 0 ? "" : rest[cut] + Hidden)}";
-    }
-
-    private static bool MayBeUser(string host) => host is not ("" or "localhost") && !IPAddress.TryParse(host, out _);
+    public static string Of(string endpoint) => EndpointSecrets.Hide(endpoint);
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.Client;
 using Netcd.Grpc.Client;
@@ -94,7 +95,7 @@ internal sealed class GrpcRegistry : IRegistry
         var address = separator < 0 ? endpoint : endpoint[(separator + 3)..];
         if (scheme is not ("http" or "https") || !GoUrl.TryParse($"{scheme}://{address}", out var uri))
         {
-            throw new DiscoveryException($"invalid discovery endpoint \"{endpoint}\"");
+            throw new DiscoveryException($"invalid discovery endpoint \"{EndpointSecrets.Hide(endpoint)}\"");
         }
 
         return new GrpcChannel(uri, new GrpcChannelOptions

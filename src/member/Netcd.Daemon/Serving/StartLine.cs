@@ -109,7 +109,7 @@ internal static class StartLine
         new("discovery-url", discovery.Url),
         new("discovery-proxy", discovery.Proxy),
         new("discovery-token", discovery.Token),
-        new("discovery-endpoints", discovery.EndpointsText),
+        new("discovery-endpoints", EndpointSecrets.HideAll(discovery.EndpointsText)),
         new("discovery-dial-timeout", discovery.DialTimeout),
         new("discovery-request-timeout", discovery.RequestTimeout),
         new("discovery-keepalive-time", discovery.KeepAliveTime),

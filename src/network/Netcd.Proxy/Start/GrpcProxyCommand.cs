@@ -27,7 +27,7 @@ internal static class GrpcProxyCommand
         flags.String("discovery-srv-name", "", "service name to query when using DNS discovery");
         flags.String("metrics-addr", "", "listen for endpoint /metrics requests on an additional interface");
         flags.Bool("insecure-discovery", initial: false, "accept insecure SRV records");
-        flags.List("endpoints", [FlagDefaults.Endpoint], "comma separated etcd cluster endpoints");
+        flags.EndpointList("endpoints", [FlagDefaults.Endpoint], "comma separated etcd cluster endpoints");
         flags.Duration(
             "endpoints-auto-sync-interval", TimeSpan.Zero, "etcd endpoints auto sync interval (disabled by default)");
         flags.Duration(

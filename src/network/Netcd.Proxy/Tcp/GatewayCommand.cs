@@ -28,7 +28,7 @@ internal static class GatewayCommand
             "",
             "path to the client server TLS CA file for verifying the discovered endpoints when discovery-srv is "
             + "provided.");
-        start.Flags.List("endpoints", [FlagDefaults.Endpoint], "comma separated etcd cluster endpoints");
+        start.Flags.EndpointList("endpoints", [FlagDefaults.Endpoint], "comma separated etcd cluster endpoints");
         start.Flags.Duration(
             "retry-delay", TimeSpan.FromMinutes(1), "duration of delay before retrying failed endpoints");
         return new Command("gateway <subcommand>", "gateway related command").Add(start);
@@ -123,7 +123,8 @@ internal static class GatewayCommand
         {
             endpoints.Add(MemberEndpoint.TryParse(text, out var endpoint)
                 ? new SrvRecord(endpoint)
-                : throw StartRefusal.OutputLine(invocation, $"error parsing endpoint \"{text}\""));
+                : throw StartRefusal.OutputLine(
+                    invocation, $"error parsing endpoint \"{EndpointSecrets.Hide(text)}\""));
         }
 
         return endpoints;

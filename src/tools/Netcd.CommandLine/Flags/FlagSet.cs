@@ -71,4 +71,7 @@ public sealed class FlagSet
 
     public Flag List(string name, string[] initial, string usage) =>
         Add(new Flag(name, '\0', usage, new ListValue(initial)));
+
+    public Flag EndpointList(string name, string[] initial, string usage) =>
+        Add(new Flag(name, '\0', usage, new ListValue(initial) { HasEndpoints = true }));
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Netcd.Base;
 
 namespace Netcd.CommandLine.Flags;
 
@@ -13,6 +14,9 @@ public sealed class ListValue(params string[] initial) : FlagValue
 
     public IReadOnlyList<string> Values => _values;
 
+    /// <summary>Whether the elements are endpoints. A comma in a password then does not end one.</summary>
+    public bool HasEndpoints { get; init; }
+
     public override string TypeName => "stringSlice";
 
     public override string Text => $"[{string.Join(',', _values.Select(Field))}]";
@@ -22,6 +26,11 @@ public sealed class ListValue(params string[] initial) : FlagValue
         if (!TrySplit(text, out var values, out error))
         {
             return false;
+        }
+
+        if (HasEndpoints)
+        {
+            values = [.. EndpointSecrets.Rejoin(values)];
         }
 
         _values = _isSet ? [.. _values, .. values] : values;

@@ -33,7 +33,7 @@ internal static class GlobalFlags
     public static void AddTo(Command root)
     {
         var flags = root.PersistentFlags;
-        flags.List(Endpoints, [FlagDefaults.Endpoint], "gRPC endpoints");
+        flags.EndpointList(Endpoints, [FlagDefaults.Endpoint], "gRPC endpoints");
         flags.Bool(Debug, false, "enable client-side debug logging");
         flags.String(WriteOut, "simple", "set the output format (fields, json, protobuf, simple, table)", 'w');
         flags.Bool(Hex, false, "print byte strings as hex encoded strings");

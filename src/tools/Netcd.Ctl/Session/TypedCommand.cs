@@ -26,7 +26,7 @@ internal sealed class TypedCommand(IReadOnlyList<string> words)
             static (line, flag) => line.Change(flag, static login => login.Split(':')[0]));
         var all = shown.Change(
             GlobalFlags.Endpoints,
-            static list => string.Join(',', list.Split(',').Select(EndpointText.WithoutCredentials))).Words;
+            static list => string.Join(',', EndpointSecrets.Split(list).Select(EndpointText.WithoutCredentials))).Words;
         var addsUser = all.Contains("user") && all.Contains("add");
         return string.Join(' ', all.Select(word => addsUser && word is [not '-', ..] ? word.Split(':')[0] : word)
             .Select(ShellText.Quote).Prepend("etcdctl"));

@@ -1,3 +1,5 @@
+using Netcd.Base;
+
 namespace Netcd.Doctor.Observed;
 
 /// <summary>Compares and cleans endpoints as text.</summary>
@@ -11,7 +13,7 @@ public static class EndpointText
             return endpoint;
         }
 
-        var address = Authority(WithoutCredentials(endpoint)).ToLowerInvariant();
+        var address = Authority(WithoutCredentials(endpoint)).Split('@')[^1].ToLowerInvariant();
         return address.StartsWith("localhost:", StringComparison.Ordinal) ? "127.0.0.1" + address[9..] : address;
     }
 
@@ -29,10 +31,8 @@ public static class EndpointText
             ? address[..colon]
             : address;
 
-    /// <summary>Removes a user and a password from a URL.</summary>
-    public static string WithoutCredentials(string url) => Authority(url).LastIndexOf('@') is >= 0 and var at
-        ? url.Remove(AuthorityStart(url), at + 1)
-        : url;
+    /// <inheritdoc cref="EndpointSecrets.Remove"/>
+    public static string WithoutCredentials(string url) => EndpointSecrets.Remove(url);
 
     private static int AuthorityStart(string url) =>
         url.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme ? scheme + 3 : 0;

@@ -2,6 +2,7 @@ using Netcd.Backup;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Replay;
 using Netcd.Backup.Stores;
+using Netcd.Base;
 using Netcd.Doctor.Observed;
 
 namespace Netcd.Recording.Observing;
@@ -17,7 +18,14 @@ public static class BackupObserver
     /// <summary>Reads only names, sizes and a few headers. Cancellation is reported as a silent place.</summary>
     public static async Task<BackupObservation> ObserveAsync(string place, CancellationToken deadline)
     {
-        var seen = new BackupObservation { Place = EndpointText.WithoutCredentials(place) };
+        var seen = new BackupObservation { Place = HasUser(place) ? EndpointSecrets.Remove(place) : place };
+        if (seen.Place != place)
+        {
+            // The store would take the user for its bucket, and repeat it in its errors.
+            var text = $"{seen.Place} was given with a user: write s3://BUCKET/PREFIX, and use the variables of AWS";
+            return seen with { Failure = new ProbeFailure(FailureKind.Other, text) };
+        }
+
         try
         {
             // A network file system may hang in a call that cannot be canceled.
@@ -29,10 +37,13 @@ public static class BackupObserver
         }
         catch (Exception problem) when (problem is BackupException or IOException or UnauthorizedAccessException)
         {
-            var text = problem.Message.Replace(place, seen.Place, StringComparison.Ordinal);
-            return seen with { Failure = new ProbeFailure(FailureKind.Other, text) };
+            return seen with { Failure = new ProbeFailure(FailureKind.Other, problem.Message) };
         }
     }
+
+    // The name of a directory or a prefix may have any character, but that of a bucket has no colon and no at sign.
+    private static bool HasUser(string place) => place.Split("://", 2) is [_, var rest]
+        && rest.Contains('@') && rest.Split('/')[0].AsSpan().ContainsAny(':', '@');
 
     private static async Task<BackupObservation> ReadAsync(
         string place, BackupObservation seen, CancellationToken deadline)

@@ -7,6 +7,8 @@ public sealed class SecretArgumentsTests
     [InlineData("-discovery-password pw -name a",                "-discovery-password *** -name a")]
     [InlineData("--discovery-user u:pw --discovery-password",    "--discovery-user *** --discovery-password")]
     [InlineData("--discovery-token t --name discovery-user",     "--discovery-token t --name discovery-user")]
+    [InlineData("--endpoints=a:1,http://u:p,w@b:2 --name=",      "--endpoints=a:1,http://***@b:2 --name=")]
+    [InlineData("--discovery-endpoints u:p/w@b:2 --name a@b",    "--discovery-endpoints ***@b:2 --name a@b")]
     public void Secret_arguments_are_shown_as_stars(string arguments, string expected) =>
         Assert.Equal(expected, string.Join(' ', SecretArguments.Hide(arguments.Split(' '))));
 

@@ -34,6 +34,7 @@ public sealed class EndpointCheckTests
     [InlineData("root:hunter2@{0}")]
     [InlineData("ftp://root:hunter2@{0}")]
     [InlineData("http://root:hunter2@127.0.0.1")]
+    [InlineData("http://root:x@hunter2:1/x@{0}")]
     [InlineData("http://{0};Username=root;Password=hunter2")]
     [InlineData("http://{0}/;Password=hunter2")]
     [InlineData("unix:///none;Password=hunter2")]
