@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Base;
 
@@ -137,11 +138,10 @@ public static class EndpointSecrets
         return start;
     }
 
-    // The scheme keeps its spelling and its "://". A password may have "://" too.
+    // The scheme keeps its spelling and its "://".
     private static (string Scheme, string Remainder) SplitScheme(string endpoint) =>
-        endpoint.IndexOf("://", StringComparison.Ordinal) is >= 0 and var end
-        && endpoint[..end].TrimStart().All(char.IsAsciiLetterOrDigit)
-            ? (endpoint[..(end + 3)], endpoint[(end + 3)..])
+        GoUrl.Split(endpoint.TrimStart()) is { Scheme.Length: > 0, Remainder: var rest }
+            ? (endpoint[..^rest.Length], rest)
             : ("", endpoint);
 
     private static bool IsSocket(string endpoint) => endpoint.TrimStart().Split(':') is ["unix" or "unixs", _, ..];

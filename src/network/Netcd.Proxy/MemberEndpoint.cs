@@ -1,3 +1,7 @@
+using System.Net;
+using Netcd.Base;
+using Netcd.Base.GoSyntax;
+
 namespace Netcd.Proxy;
 
 /// <summary>The address of a server.</summary>
@@ -8,14 +12,10 @@ public sealed record MemberEndpoint(string Host, int Port)
     /// </summary>
     public static bool TryParse(string text, out MemberEndpoint endpoint)
     {
-        var scheme = text.IndexOf("://", StringComparison.Ordinal);
-        var address = scheme < 0 ? text : text[(scheme + 3)..].TrimEnd('/');
-        var colon = address.LastIndexOf(':');
-        var host = colon < 0 ? "" : address[..colon].Trim('[', ']');
-        var isGood = int.TryParse(address.AsSpan(colon + 1), out var port) && port is > 0 and < 65536 && colon > 0
-            && !text.Contains('@');
-        endpoint = new MemberEndpoint(host, port);
-        return isGood;
+        var url = GoUrl.Split(text);
+        endpoint = new MemberEndpoint(url.HostName, url.PortNumber ?? 0);
+        return url is { HasHostAndPort: true, Host.Length: > 0, PortNumber: > 0 and <= IPEndPoint.MaxPort }
+            && (url.Scheme.Length > 0 || url.Address == text) && !EndpointSecrets.CutsAddress(text);
     }
 
     public override string ToString() => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";

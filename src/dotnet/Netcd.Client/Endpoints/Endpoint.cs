@@ -25,33 +25,25 @@ internal sealed record Endpoint(string Text, Uri Address, string ServerName, boo
             return ParseUnix(text, hasTls);
         }
 
-        var separator = text.IndexOf("://", StringComparison.Ordinal);
-        var scheme = separator < 0 ? "" : text[..separator].ToLowerInvariant();
-        var isTls = scheme switch
+        var url = GoUrl.Split(text);
+        var isTls = url.Scheme switch
         {
             "https" => true,
             "http" => false,
             _ => hasTls,
         };
-        var authority = separator < 0 ? text : text[(separator + 3)..];
-        var path = authority.IndexOf('/');
-        if (path >= 0)
-        {
-            // After a scheme, a path is ignored. Without a scheme it counts as part of the address and makes it
-            // invalid.
-            authority = separator < 0 ? throw Malformed(text, "") : authority[..path];
-        }
 
-        if (scheme is not ("" or "http" or "https")
+        // After a scheme, a path is ignored. Without a scheme it counts as part of the address and makes it invalid.
+        if (url is not ({ Scheme: "http" or "https" } or { Scheme: "", Path: "" })
             || EndpointSecrets.CutsAddress(text)
-            || !GoUrl.TryParse($"{(isTls ? "https" : "http")}://{Dialled(authority)}", out var address)
+            || !GoUrl.TryParse($"{(isTls ? "https" : "http")}://{Dialled(url)}", out var address)
             || address.Host.Length == 0)
         {
             throw Malformed(text, "");
         }
 
         // The port is required; 80 and 443 are not used as defaults.
-        if (authority.LastIndexOf(':') <= authority.LastIndexOf(']'))
+        if (url.Port is null)
         {
             throw Malformed(text, " (missing port in address)");
         }
@@ -60,13 +52,8 @@ internal sealed record Endpoint(string Text, Uri Address, string ServerName, boo
     }
 
     // Members may listen on a wildcard address. For a client, that means the local machine.
-    private static string Dialled(string authority)
-    {
-        var colon = authority.LastIndexOf(':');
-        return colon >= 0 && authority[..colon] is ("" or "0.0.0.0" or "[0.0.0.0]" or "[::]")
-            ? $"localhost{authority[colon..]}"
-            : authority;
-    }
+    private static string Dialled(UrlParts url) =>
+        url is { Host: "" or "0.0.0.0" or "[0.0.0.0]" or "[::]", Port: { } port } ? $"localhost:{port}" : url.Address;
 
     private static Endpoint ParseUnix(string text, bool hasTls)
     {

@@ -120,6 +120,11 @@ internal sealed class SrvDiscovery(DaemonOptions options, ISrvLookup records, Ho
 
     private async Task<string> ResolveAsync(string host, int port, CancellationToken cancellation)
     {
+        if (port > IPEndPoint.MaxPort)
+        {
+            throw new DiscoveryException($"address {port}: invalid port");
+        }
+
         if (IPAddress.TryParse(host, out var literal))
         {
             return new IPEndPoint(literal, port).ToString();

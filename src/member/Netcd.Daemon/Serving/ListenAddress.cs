@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Base.GoSyntax;
 using Netcd.Disk;
 using Netcd.Grpc.Server;
 
@@ -16,7 +17,7 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
     public bool HasPlaintext => Urls.Any(static url => !url.IsTls);
 
     /// <summary>Returns the addresses in a flag's URLs, without duplicates.</summary>
-    /// <exception cref="StartException">The path of a Unix socket is too long.</exception>
+    /// <exception cref="StartException">A port is too high, or the path of a Unix socket too long.</exception>
     public static IReadOnlyList<ListenAddress> Of(IEnumerable<EtcdUrl> urls) =>
     [
         .. urls.GroupBy(static url => Of(url).ToString(), StringComparer.Ordinal)
@@ -166,6 +167,11 @@ internal sealed record ListenAddress(EndPoint EndPoint, IReadOnlyList<EtcdUrl> U
 
     private static EndPoint Of(EtcdUrl url)
     {
+        if (url.Port > IPEndPoint.MaxPort)
+        {
+            throw new StartException($"listen tcp: address {GoUrl.Split(url.Text).Port}: invalid port");
+        }
+
         if (!url.IsUnix)
         {
             var address = url.Host switch

@@ -1,7 +1,7 @@
-using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Peer.Connections;
 
@@ -26,15 +26,18 @@ internal sealed record PeerUrl(string Text, bool IsTls, string? SocketFile, stri
     /// </summary>
     public static PeerUrl? TryParse(string text)
     {
-        var end = text.IndexOf("://", StringComparison.Ordinal);
-        var scheme = end < 0 ? "" : text[..end].TrimStart().ToLowerInvariant();
-        var rest = end < 0 ? "" : text[(end + 3)..].TrimEnd();
-        return scheme switch
+        var url = GoUrl.Split(text.Trim());
+        var isTls = url.Scheme is "https" or "unixs";
+        if (url is { IsUnix: true, Remainder.Length: > 0 })
         {
-            "unix" or "unixs" when rest.Length > 0 => new PeerUrl(text, scheme == "unixs", rest, "localhost", 0),
-            "http" or "https" => TryParseAuthority(text, scheme == "https", rest.TrimEnd('/')),
-            _ => null,
-        };
+            return new PeerUrl(text, isTls, url.Remainder, "localhost", 0);
+        }
+
+        return url is { Scheme: "http" or "https", Port.Length: > 0, PortNumber: int port }
+            && port <= IPEndPoint.MaxPort && url.Path.Trim('/').Length == 0
+            && (IsKnownForm(url.HostName) || IsName(url.HostName))
+                ? new PeerUrl(text, isTls, null, url.HostName, port)
+                : null;
     }
 
     /// <summary>
@@ -55,18 +58,4 @@ internal sealed record PeerUrl(string Text, bool IsTls, string? SocketFile, stri
     private static bool IsName(string host) =>
         host.Length is > 0 and <= NameLengthMax
         && host.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_');
-
-    private static PeerUrl? TryParseAuthority(string text, bool isTls, string authority)
-    {
-        var colon = authority.LastIndexOf(':');
-        if (colon <= 0
-            || !int.TryParse(authority.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-            || port > IPEndPoint.MaxPort)
-        {
-            return null;
-        }
-
-        var host = authority[..colon].Trim('[', ']').Replace("%25", "%", StringComparison.Ordinal);
-        return IsKnownForm(host) || IsName(host) ? new PeerUrl(text, isTls, null, host, port) : null;
-    }
 }

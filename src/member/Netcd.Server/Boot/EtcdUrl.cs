@@ -1,8 +1,10 @@
+using Netcd.Base.GoSyntax;
+
 namespace Netcd.Server.Boot;
 
 /// <summary>
 /// A listen or advertise URL. Accepts only what etcd allows: http or https with host and port, or unix or unixs with
-/// the name of a socket file; no path.
+/// the name of a socket file; no path. As in etcd, a port that is too high fails only when it is used.
 /// </summary>
 public sealed record EtcdUrl(string Scheme, string Host, int Port, string Text) : IComparable<EtcdUrl>
 {
@@ -11,7 +13,7 @@ public sealed record EtcdUrl(string Scheme, string Host, int Port, string Text) 
     public bool IsTls => Scheme is "https" or "unixs";
 
     /// <summary>Host and port as Go joins them (IPv6 in brackets), or the socket file's name.</summary>
-    public string Address => Text[(Scheme.Length + 3)..];
+    public string Address => IsUnix ? GoUrl.Split(Text).Remainder : GoUrl.Split(Text).Address;
 
     public int CompareTo(EtcdUrl? other) => string.CompareOrdinal(Text, other?.Text);
 
@@ -33,48 +35,36 @@ public sealed record EtcdUrl(string Scheme, string Host, int Port, string Text) 
 
     public static EtcdUrl Parse(string text)
     {
-        var separator = text.IndexOf("://", StringComparison.Ordinal);
-        if (separator <= 0)
+        var url = GoUrl.Split(text);
+        if (url.Scheme.Length == 0)
         {
             throw new FlagValueException(SchemelessError(text));
         }
 
-        var scheme = text[..separator].ToLowerInvariant();
-        if (scheme is not ("http" or "https" or "unix" or "unixs"))
+        if (url.AddressFault is { } fault)
+        {
+            throw new FlagValueException($"parse \"{text}\": {fault}");
+        }
+
+        var normalized = $"{url.Scheme}://{url.Remainder}";
+        if (url.IsUnix)
+        {
+            return new EtcdUrl(url.Scheme, url.Remainder, 0, normalized);
+        }
+
+        if (url.Scheme is not ("http" or "https"))
         {
             throw new FlagValueException($"URL scheme must be http, https, unix, or unixs: {text}");
         }
 
-        var rest = text[(separator + 3)..];
-        return scheme is "unix" or "unixs"
-            ? new EtcdUrl(scheme, rest, 0, $"{scheme}://{rest}")
-            : ParseHostPort(text, scheme, rest);
-    }
-
-    private static EtcdUrl ParseHostPort(string text, string scheme, string rest)
-    {
-        var slash = rest.IndexOf('/');
-        var authority = slash < 0 ? rest : rest[..slash];
-        var colon = authority.LastIndexOf(':');
-        if (colon < 0 || authority.EndsWith(']'))
+        if (url is not { HasHostAndPort: true, PortNumber: { } port })
         {
             throw new FlagValueException($"URL address does not have the form \"host:port\": {text}");
         }
 
-        if (!int.TryParse(authority.AsSpan(colon + 1), out var port) || port is < 0 or > 65535)
-        {
-            throw new FlagValueException(
-                $"parse \"{text}\": invalid port \"{authority[colon..]}\" after host");
-        }
-
-        if (slash >= 0)
-        {
-            throw new FlagValueException($"URL must not contain a path: {text}");
-        }
-
-        // The zone of an IPv6 address follows "%25".
-        var host = authority[..colon].Trim('[', ']').Replace("%25", "%", StringComparison.Ordinal);
-        return new EtcdUrl(scheme, host, port, $"{scheme}://{authority}");
+        return url.Path.Length == 0
+            ? new EtcdUrl(url.Scheme, url.HostName, port, normalized)
+            : throw new FlagValueException($"URL must not contain a path: {text}");
     }
 
     // Go's url.Parse gives these texts for input without "scheme://".

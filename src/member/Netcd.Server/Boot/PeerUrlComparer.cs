@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Base.GoSyntax;
 using Netcd.Raft;
 
 namespace Netcd.Server.Boot;
@@ -77,27 +78,23 @@ internal sealed class PeerUrlComparer(HostLookup lookup, TimeProvider time, IMem
 
     private async Task<(string Text, string? Problem)> ResolveAsync(string url, CancellationToken limit)
     {
-        var separator = url.IndexOf("://", StringComparison.Ordinal);
-        if (separator < 0)
+        var parts = GoUrl.Split(url);
+        if (parts.Scheme.Length == 0)
         {
             return (url, $"failed to parse string to URL: {Quoted(url)}");
         }
 
-        var scheme = url[..separator];
-        var authority = url[(separator + 3)..];
-        if (scheme is "unix" or "unixs")
+        if (parts.IsUnix)
         {
             return (url, null);
         }
 
-        var colon = authority.LastIndexOf(':');
-        if (colon < 0 || authority.EndsWith(']'))
+        if (parts.Port is not { } port)
         {
-            return (url, $"failed to resolve {Quoted(url)} (address {authority}: missing port in address)");
+            return (url, $"failed to resolve {Quoted(url)} (address {parts.Address}: missing port in address)");
         }
 
-        var host = authority[..colon].Trim('[', ']');
-        var port = authority[(colon + 1)..];
+        var host = parts.Host.Trim('[', ']');
         if (host == "localhost")
         {
             return (url, null);
@@ -114,9 +111,9 @@ internal sealed class PeerUrlComparer(HostLookup lookup, TimeProvider time, IMem
             RaftLogLevel.Information,
             "resolved URL Host",
             new KeyValuePair<string, object?>("url", url),
-            new KeyValuePair<string, object?>("host", authority),
+            new KeyValuePair<string, object?>("host", parts.Address),
             new KeyValuePair<string, object?>("resolved-addr", resolved));
-        return ($"{scheme}://{resolved}", null);
+        return ($"{parts.Scheme}://{resolved}", null);
     }
 
     private async Task<IPAddress?> LookUpAsync(string url, string host, CancellationToken limit)

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.GoSyntax;
 
 namespace Netcd.Doctor.Observed;
 
@@ -13,7 +14,7 @@ public static class EndpointText
             return endpoint;
         }
 
-        var address = Authority(WithoutCredentials(endpoint)).Split('@')[^1].ToLowerInvariant();
+        var address = GoUrl.Split(WithoutCredentials(endpoint).Trim()).Address.ToLowerInvariant();
         return address.StartsWith("localhost:", StringComparison.Ordinal) ? "127.0.0.1" + address[9..] : address;
     }
 
@@ -27,15 +28,8 @@ public static class EndpointText
 
     /// <summary>Returns the host, with the brackets of an IPv6 address.</summary>
     public static string Host(string endpoint) =>
-        Address(endpoint) is var address && address.LastIndexOf(':') is var colon && colon > address.LastIndexOf(']')
-            ? address[..colon]
-            : address;
+        IsSocket(endpoint) ? endpoint[..endpoint.LastIndexOf(':')] : GoUrl.Split(Address(endpoint)).Host;
 
     /// <inheritdoc cref="EndpointSecrets.Remove"/>
     public static string WithoutCredentials(string url) => EndpointSecrets.Remove(url);
-
-    private static int AuthorityStart(string url) =>
-        url.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme ? scheme + 3 : 0;
-
-    private static string Authority(string url) => url[AuthorityStart(url)..].Split('/')[0];
 }

@@ -100,6 +100,9 @@ public sealed class TcpProxyTests : IDisposable
     [InlineData("https://[::1]:2379/",   "[::1]:2379")]
     [InlineData("localhost",             null)]
     [InlineData(":2379",                 null)]
+    [InlineData("::1:2379",              null)]
+    [InlineData("http://u:p@host:1",     "host:1")]
+    [InlineData("http://u:1/p@host:1",   null)]
     [InlineData("host:99999",            null)]
     public void Endpoints_are_parsed_with_and_without_a_scheme(string text, string? endpoint) =>
         Assert.Equal(endpoint, MemberEndpoint.TryParse(text, out var read) ? read.ToString() : null);
