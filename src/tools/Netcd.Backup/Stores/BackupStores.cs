@@ -1,4 +1,5 @@
 using Netcd.Backup.Format;
+using Netcd.Base;
 using Netcd.Disk;
 
 namespace Netcd.Backup.Stores;
@@ -15,9 +16,24 @@ public static class BackupStores
         || (RealDisk.Instance.DirectoryExists(Full(location))
             && RealDisk.Instance.List(Full(location)).Any(FileNames.IsTimelineFolder));
 
+    /// <summary>
+    /// Returns a location without a user and a password. The name of a directory or a prefix may have any character,
+    /// but that of a bucket has no colon and no at sign.
+    /// </summary>
+    public static string Shown(string location) => location.Split("://", 2) is [_, var rest] && IsUrl(location)
+        && rest.Contains('@') && rest.Split('/')[0].AsSpan().ContainsAny(':', '@')
+            ? EndpointSecrets.Remove(location)
+            : location;
+
     /// <exception cref="BackupException">The location is not valid.</exception>
     public static IBackupStore Open(string location)
     {
+        if (Shown(location) is var shown && shown != location)
+        {
+            throw new BackupException(
+                $"{shown} was given with a user: write s3://BUCKET/PREFIX, and use the variables of AWS");
+        }
+
         if (location.StartsWith(S3Scheme, StringComparison.OrdinalIgnoreCase))
         {
             var parts = location[S3Scheme.Length..].Split('/', 2);

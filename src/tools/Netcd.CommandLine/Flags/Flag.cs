@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 
 namespace Netcd.CommandLine.Flags;
@@ -34,8 +35,9 @@ public sealed class Flag(string name, char shorthand, string usage, FlagValue va
         if (!Value.TrySet(text, out var error))
         {
             var shown = Shorthand == '\0' ? $"--{Name}" : $"-{Shorthand}, --{Name}";
+            var given = Value is ListValue { HasEndpoints: true } ? EndpointSecrets.HideAll(text) : text;
             throw new FlagException(
-                $"invalid argument {GoText.Quote(text)} for {GoText.Quote(shown)} flag: {error}");
+                $"invalid argument {GoText.Quote(given)} for {GoText.Quote(shown)} flag: {error}");
         }
 
         IsChanged = true;

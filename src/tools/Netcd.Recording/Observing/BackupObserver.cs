@@ -2,7 +2,6 @@ using Netcd.Backup;
 using Netcd.Backup.Catalog;
 using Netcd.Backup.Replay;
 using Netcd.Backup.Stores;
-using Netcd.Base;
 using Netcd.Doctor.Observed;
 
 namespace Netcd.Recording.Observing;
@@ -18,14 +17,7 @@ public static class BackupObserver
     /// <summary>Reads only names, sizes and a few headers. Cancellation is reported as a silent place.</summary>
     public static async Task<BackupObservation> ObserveAsync(string place, CancellationToken deadline)
     {
-        var seen = new BackupObservation { Place = HasUser(place) ? EndpointSecrets.Remove(place) : place };
-        if (seen.Place != place)
-        {
-            // The store would take the user for its bucket, and repeat it in its errors.
-            var text = $"{seen.Place} was given with a user: write s3://BUCKET/PREFIX, and use the variables of AWS";
-            return seen with { Failure = new ProbeFailure(FailureKind.Other, text) };
-        }
-
+        var seen = new BackupObservation { Place = BackupStores.Shown(place) };
         try
         {
             // A network file system may hang in a call that cannot be canceled.
@@ -40,10 +32,6 @@ public static class BackupObserver
             return seen with { Failure = new ProbeFailure(FailureKind.Other, problem.Message) };
         }
     }
-
-    // The name of a directory or a prefix may have any character, but that of a bucket has no colon and no at sign.
-    private static bool HasUser(string place) => place.Split("://", 2) is [_, var rest]
-        && rest.Contains('@') && rest.Split('/')[0].AsSpan().ContainsAny(':', '@');
 
     private static async Task<BackupObservation> ReadAsync(
         string place, BackupObservation seen, CancellationToken deadline)

@@ -34,6 +34,17 @@ public sealed class EndpointPasswordTests : IDisposable
     }
 
     [Theory]
+    [InlineData("get a --endpoints=ftp://root:tulip\"daisy@host:1", "ftp://***@host:1")]
+    [InlineData("backup list --from=ftp://root:tulip/daisy@host/a", "ftp://***@host/a")]
+    public async Task A_refusal_does_not_repeat_the_password(string line, string shown)
+    {
+        var (_, _, error) = await CtlProcess.RunAsync("", line.Split(' '));
+
+        Assert.Contains(shown, error, StringComparison.Ordinal);
+        Assert.DoesNotMatch("tulip|daisy", error);
+    }
+
+    [Theory]
     [InlineData("ftp://root:tulip/daisy@host/a", "ftp://***@host/a")]
     [InlineData("ftp://host/day=1/a@b", "ftp://host/day=1/a@b")]
     [InlineData("/none/day=1/a:b@c", "/none/day=1/a:b@c")]
