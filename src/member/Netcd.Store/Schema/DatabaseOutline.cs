@@ -46,6 +46,9 @@ public sealed class DatabaseOutline
     /// <inheritdoc cref="MetaBucket.ReadOldestEtcd"/>
     public uint? OldestEtcd => MetaBucket.ParseOldestEtcd(Meta(MetaBucket.OldestEtcdKey));
 
+    /// <summary>Whether the last commit has a <see cref="Seal"/>, which only netcd writes.</summary>
+    public bool IsSealed { get; private init; }
+
     /// <summary>Returns null if there is no such file.</summary>
     /// <exception cref="CorruptionException">The file is damaged.</exception>
     public static DatabaseOutline? Read(IDisk disk, string path)
@@ -60,11 +63,12 @@ public sealed class DatabaseOutline
             return Empty;
         }
 
-        var outline = new DatabaseOutline();
         using var database = BboltDatabase.Open(
             disk, path, new BboltOptions { ReadOnly = true, NoLock = true, ReserveBytes = 0 });
         using var transaction = database.BeginRead();
-        Seal.Read(database)?.Check(transaction, ofOutline: true);
+        var seal = Seal.Read(database);
+        seal?.Check(transaction, ofOutline: true);
+        var outline = new DatabaseOutline { IsSealed = seal is not null };
         foreach (var (id, records) in outline._buckets)
         {
             if (transaction.TryGetBucket(Buckets.NameOf(id), out var bucket))

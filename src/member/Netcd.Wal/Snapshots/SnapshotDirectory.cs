@@ -63,6 +63,17 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
     public (LogIndex Oldest, LogIndex Newest) IndexRange()
     {
         var (oldest, newest) = (new LogIndex(ulong.MaxValue), LogIndex.Zero);
+        foreach (var index in Indexes())
+        {
+            (oldest, newest) = (LogIndex.Min(oldest, index), LogIndex.Max(newest, index));
+        }
+
+        return (LogIndex.Min(oldest, newest), newest);
+    }
+
+    /// <summary>Returns the indexes in the names of the <c>.snap</c> files.</summary>
+    public IEnumerable<LogIndex> Indexes()
+    {
         foreach (var name in disk.List(directory))
         {
             if (name.Length == (2 * HexDigits) + 1 + Suffix.Length
@@ -70,12 +81,9 @@ public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? 
                 && ulong.TryParse(
                     name.AsSpan(HexDigits + 1, HexDigits), NumberStyles.AllowHexSpecifier, null, out var index))
             {
-                oldest = LogIndex.Min(oldest, new LogIndex(index));
-                newest = LogIndex.Max(newest, new LogIndex(index));
+                yield return new LogIndex(index);
             }
         }
-
-        return (LogIndex.Min(oldest, newest), newest);
     }
 
     /// <summary>Whether <see cref="LoadNewest"/> would return the snapshot at an index.</summary>

@@ -95,6 +95,11 @@ internal static class StoppedMember
         var consistent = backend.ConsistentIndex;
         var content = WriteAheadLog.Read(
             options.Disk, layout.Wal, start.Record, entry => LogCatchUp.NeedsData(entry, consistent));
+        if (new LogFit(options.Disk, layout, start, content, database).FindOtherCluster() is { } foreign)
+        {
+            throw new OfflineException($"{foreign}. Give the directory of the member's own log with --wal-dir");
+        }
+
         var history = MembershipHistory.Follow(start, content, database);
         DataVersions.Check(history.View.Version, database.StorageVersion);
         var parts = StateRecovery.Open(options, backend, history.View, history.Index, damage);

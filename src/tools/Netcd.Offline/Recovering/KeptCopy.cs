@@ -3,6 +3,7 @@ using Netcd.Base.GoSyntax;
 using Netcd.Disk;
 using Netcd.Server.Boot;
 using Netcd.Server.Damage;
+using Netcd.Server.Opening;
 
 namespace Netcd.Offline.Recovering;
 
@@ -62,6 +63,9 @@ internal sealed class KeptCopy(OfflineTools tools, DataLayout layout)
             _disk.CreateDirectory(copy.Snapshots);
             _disk.CreateDirectory(copy.Wal);
             Copy(FilesOf(layout), copy, cancellation);
+
+            // It explains why the log of the copy is behind its database.
+            LossMark.Read(_disk, layout)?.Write(_disk, copy);
 
             // A start or a salvage of the copy must refuse the entries that the member has refused.
             DamageMark.Read(_disk, layout).Write(_disk, copy);

@@ -47,18 +47,11 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     public WalOptions? Segments { get; init; }
 
     /// <summary>Whether the database or the log is locked. A member that stops releases its log last.</summary>
-    public bool IsInUse
-    {
-        get
-        {
-            using var file = _disk.FileExists(_layout.Database)
-                ? _disk.Open(_layout.Database, DiskOpenMode.Read)
-                : null;
-            return file?.TryLock(DiskLock.SharedFlock) == false || IsLogLocked();
-        }
-    }
+    public bool IsInUse => IsDatabaseLocked() || IsLogLocked();
 
     private string SalvageAdvice => RepairText.SalvageAdvice(dataDirectory, walDirectory);
+
+    private string WithOwnLog => $"etcdutl recover --data-dir={ShellText.Quote(dataDirectory)} --wal-dir=DIR";
 
     private KeptCopy Copy => new(tools, _layout);
 
@@ -70,7 +63,9 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     private bool IsInterrupted => _disk.DirectoryExists(Barrier);
 
     /// <summary>Reads the end of the log and the members. The member may run.</summary>
-    /// <exception cref="OfflineException">The files are damaged or missing, or make no cluster.</exception>
+    /// <exception cref="OfflineException">
+    /// The files are damaged or missing, do not fit each other, or make no cluster.
+    /// </exception>
     public SurvivorFiles Read() => Refusing(() =>
     {
         if (IsInterrupted)
@@ -80,7 +75,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         }
 
         StoppedMember.RequireFiles(_disk, _layout);
-        var files = SurvivorFiles.Read(_disk, _layout);
+        var files = SurvivorFiles.Read(_disk, _layout, RefuseUnlessRunning);
 
         // If the operator has deleted the last copy, an older one must not pass for it.
         return RecoveryMark.Read(_disk, _layout) is { } mark && mark.Index.Value == files.Log.Last.Index && Copy.Exists
@@ -101,7 +96,9 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         var (source, copy) = IsInterrupted ? (Copy.Current, Copy.Current.Root) : (_layout, Copy.Next);
         using var held = Lock();
         using var memory = new TrialDisk((done, total) => tools.Progress?.Invoke("loading the database", done, total));
-        return ApplyLog(memory, source, Usable(SurvivorFiles.Read(memory, source)), copy).Result;
+        var files = Usable(SurvivorFiles.Read(memory, source, IsInterrupted ? null : RefuseUnlessRunning));
+        WarnOfGap(files, "Then use its own log");
+        return ApplyLog(memory, source, files, copy).Result;
     });
 
     /// <param name="newId">The member's ID from now on. Nobody may have used it.</param>
@@ -124,6 +121,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
                     + "its database, but later acknowledged ones may be missing");
             }
 
+            WarnOfGap(files, "Then repeat this command with --undo before the member starts, and use its own log");
             if (!files.IsInterrupted)
             {
                 Copy.Stage(cancellation);
@@ -219,6 +217,31 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         _ => files,
     };
 
+    // The files of a running member change while they are read. Nothing changes them before it has stopped.
+    private void RefuseUnlessRunning(string misfit)
+    {
+        if (!IsDatabaseLocked())
+        {
+            throw new OfflineException(
+                $"{misfit}. Name the member's own log. DIR is the wal-dir in its settings, or else "
+                + $"{_layout.DefaultWal}:\n  {WithOwnLog}\n"
+                + "If that log is lost, recover another survivor. If there is none, make a new cluster from the "
+                + "database, which may lack the last writes. Add the member's --name, --initial-cluster and "
+                + "--initial-advertise-peer-urls:\n"
+                + $"  etcdutl restore --from={ShellText.Quote(_layout.Database)} --data-dir=NEW");
+        }
+    }
+
+    private void WarnOfGap(SurvivorFiles files, string advice)
+    {
+        if (files.Gap is { } gap && LossMark.Read(_disk, _layout) is null)
+        {
+            tools.Warn(
+                $"{gap}. A crash of Go etcd can leave that. But if the member's wal-dir is not {_layout.Wal}, this is "
+                + $"an old copy, which lacks the last writes. {advice}: {WithOwnLog}");
+        }
+    }
+
     // A member that starts in the meantime waits for this lock.
     private IDiskFile? Lock() => LockWait.Run(tools.LockTimeout, () =>
     {
@@ -237,6 +260,12 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
 
         return file;
     });
+
+    private bool IsDatabaseLocked()
+    {
+        using var file = _disk.FileExists(_layout.Database) ? _disk.Open(_layout.Database, DiskOpenMode.Read) : null;
+        return file?.TryLock(DiskLock.SharedFlock) == false;
+    }
 
     private bool IsLogLocked()
     {

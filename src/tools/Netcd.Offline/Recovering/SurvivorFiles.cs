@@ -37,12 +37,18 @@ public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterru
 
     internal Term Term { get; private init; }
 
+    /// <summary>Says how far the database is ahead of the log; null if it is not.</summary>
+    internal string? Gap { get; private init; }
+
     /// <summary>Whether the cluster of these files has had a member with this ID.</summary>
     public bool HasHad(string id) => UsedIds.Any(one => $"{one}" == id);
 
+    /// <param name="disk">The disk with the files.</param>
+    /// <param name="layout">Where they are.</param>
+    /// <param name="onMisfit">Hears why the log does not fit the database, before anything is made of both.</param>
     /// <exception cref="OfflineException">The files are missing, or no cluster can be made of them.</exception>
     /// <exception cref="CorruptionException">They are damaged.</exception>
-    internal static SurvivorFiles Read(IDisk disk, DataLayout layout)
+    internal static SurvivorFiles Read(IDisk disk, DataLayout layout, Action<string>? onMisfit = null)
     {
         var snapshots = new SnapshotDirectory(disk, layout.Snapshots);
         var start = StartingPoint.Find(disk, layout.Wal, layout.Database, snapshots, static _ => { });
@@ -52,6 +58,12 @@ public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterru
         var database = recovery.Examine(snapshots, start.Snapshot);
         var log = WriteAheadLog.Read(
             disk, layout.Wal, start.Record, static one => LogCatchUp.NeedsData(one, new LogIndex(ulong.MaxValue)));
+        var fit = new LogFit(disk, layout, start, log, database);
+        if (onMisfit is not null && fit.FindMisfit() is { } misfit)
+        {
+            onMisfit(misfit);
+        }
+
         RefuseV2Keys(layout, start, log);
         var (self, cluster) = WalMetadata.Decode(log.Metadata.Span, layout.Wal);
         var history = MembershipHistory.Follow(start, log, database);
@@ -74,6 +86,7 @@ public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterru
             Self = isRemoved ? null : record,
             UsedIds = [.. used.Concat(history.View.Removed).Distinct().Order()],
             Term = new Term(Math.Max(last.Term, log.State.Term.Value)),
+            Gap = fit.Gap,
         };
 
         void Note(bool isCommitted)
@@ -87,6 +100,7 @@ public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterru
     }
 
     // Go etcd applies committed entries while it still writes them, so its database can be ahead of its log.
+    // So can that of a member with a mark of lost entries.
     private static LogPosition LastOf(StartingPoint start, WalContent log, DatabaseOutline database)
     {
         var (index, term) = log.Entries is [.., var last]
