@@ -169,16 +169,13 @@ internal sealed class StateMachine
     private void ApplyChange(ConfChangeRequest request)
     {
         var (cluster, change) = (_parts.Cluster, request.Change);
-        if (request.Refusal == Refusal.None)
+        var before = cluster.TryFind(change.Id, out var found) ? found : null;
+        var refusal = cluster.Decide(change, _learnersMax, LearnerRules());
+        Invariant.Check(refusal == request.Refusal, $"raft was told another decision on change {request.Index}");
+        if (refusal == Refusal.None)
         {
-            var before = cluster.TryFind(change.Id, out var found) ? found : null;
-            cluster.Apply(change, LearnerRules());
             _log?.MemberChanged(change, before);
             _parts.Backend.SetConfState(cluster.Configuration);
-        }
-        else
-        {
-            cluster.View.Refuse(change);
         }
 
         _log?.CheckVoters(cluster.View);

@@ -84,11 +84,15 @@ internal sealed class ClusterState : IClusterView
 
     public bool IsLearner(MemberId id) => TryFind(id, out var member) && member.IsLearner;
 
-    internal void Apply(in MembershipChange change, OldestEtcd oldest)
+    /// <summary>Takes the step of <see cref="MembershipView.Decide"/>, and stores its result.</summary>
+    internal Refusal Decide(in MembershipChange change, int learnersMax, OldestEtcd oldest)
     {
-        Invariant.Check(!View.IsRemoved(change.Id), $"removed member {change.Id} is changed");
         Invariant.Check(ReferenceEquals(_configuration, View.Configuration), $"the voters changed outside the log");
-        View.Apply(change, View.UpdatesUnlist(oldest));
+        if (View.Decide(change, learnersMax, oldest) is not Refusal.None and var refusal)
+        {
+            return refusal;
+        }
+
         Invariant.Check(change.Type != ConfChangeType.RemoveNode || View.Members.Count > 0, $"no member is left");
         Invariant.Check(!change.IsAddition || (View.Lists(change.Id) && View.Counts(change.Id)));
         if (change.Type == ConfChangeType.RemoveNode)
@@ -105,6 +109,7 @@ internal sealed class ClusterState : IClusterView
         _updatedAsLearners = View.UpdatedAsLearners;
         _members = [.. View.Members];
         _configuration = View.Configuration;
+        return Refusal.None;
     }
 
     /// <summary>

@@ -84,13 +84,9 @@ internal sealed class MembershipHistory
         {
             FollowNormal(entry.Data.Span);
         }
-        else if (MembershipChange.Read(entry) is var change && View.Validate(change, learnersMax) == Refusal.None)
-        {
-            View.Apply(change, View.UpdatesUnlist(_oldest));
-        }
         else
         {
-            View.Refuse(change);
+            _ = View.Decide(MembershipChange.Read(entry), learnersMax, _oldest);
         }
     }
 

@@ -166,6 +166,28 @@ internal sealed class MembershipView
         }
     }
 
+    /// <summary>
+    /// Checks a change, and carries it out or notes its refusal. Whoever follows a log takes this step, except for
+    /// changes that the database has already decided.
+    /// </summary>
+    /// <param name="change">The change.</param>
+    /// <param name="learnersMax">As for <see cref="Validate"/>.</param>
+    /// <param name="oldest">The release of etcd whose rules for learners apply.</param>
+    internal Refusal Decide(in MembershipChange change, int learnersMax, OldestEtcd oldest)
+    {
+        var refusal = Validate(change, learnersMax);
+        if (refusal == Refusal.None)
+        {
+            Apply(change, UpdatesUnlist(oldest));
+        }
+        else
+        {
+            Refuse(change);
+        }
+
+        return refusal;
+    }
+
     /// <summary>Whether the effect of a change depends on the release or flags of the member that reads it.</summary>
     internal bool IsAmbiguous(in MembershipChange change) => !IsRemoved(change.Id) && change.Type switch
     {

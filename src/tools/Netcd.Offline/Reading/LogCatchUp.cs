@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Server;
 using Netcd.Server.Apply;
 using Netcd.Server.Membership;
 using Netcd.Server.Requests;
@@ -79,10 +78,10 @@ internal sealed class LogCatchUp(MemberParts parts, MemberId self)
             return;
         }
 
-        var change = MembershipChange.Read(entry);
-        if (!parts.Cluster.Includes(entry.Index) && parts.Cluster.View.Validate(change) == Refusal.None)
+        if (!parts.Cluster.Includes(entry.Index))
         {
-            parts.Cluster.Apply(change, parts.Checks.Followed);
+            // The member's --max-learners is not known, so this is its default.
+            _ = parts.Cluster.Decide(MembershipChange.Read(entry), learnersMax: 1, parts.Checks.Followed);
         }
 
         _entries.Complete(entry);
