@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Netcd.Kubernetes.Yaml;
+using Netcd.Yaml;
 
 namespace Netcd.Kubernetes;
 
@@ -20,7 +21,14 @@ public static class YamlText
     public static JsonNode? Read(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return YamlDocument.Read(text);
+        try
+        {
+            return JsonOf(YamlReader.Read(text, YamlRules.UniqueKeys | YamlRules.OneDocument));
+        }
+        catch (YamlTextException problem)
+        {
+            throw new ObjectFormatException(problem.WithPosition);
+        }
     }
 
     /// <summary>Returns a document that ends with a newline.</summary>
@@ -31,4 +39,16 @@ public static class YamlText
         var document = text.ToString();
         return document.EndsWith('\n') ? document : document + "\n";
     }
+
+    private static JsonNode? JsonOf(YamlNode node) => node switch
+    {
+        { Kind: YamlKind.Null } => null,
+        { Kind: YamlKind.Array } => new JsonArray([.. node.Items.Select(JsonOf)]),
+        { Kind: YamlKind.Object } =>
+            new JsonObject(node.Members.Select(static one => KeyValuePair.Create(one.Key, JsonOf(one.Value)))),
+        { Plain: { } word } when YamlPlain.NotFinite.Contains(word) =>
+            throw new YamlTextException($"the number {word} is not possible here", node.Line, node.Column, node.Line),
+        { Plain: { } word } => YamlPlain.TryRead(word, out var value) ? value : JsonValue.Create(word),
+        _ => JsonValue.Create(node.Text),
+    };
 }

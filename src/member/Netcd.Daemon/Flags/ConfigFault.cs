@@ -1,5 +1,6 @@
 using System.Globalization;
 using Netcd.Base.GoSyntax;
+using Netcd.Yaml;
 
 namespace Netcd.Daemon.Flags;
 
@@ -7,15 +8,15 @@ namespace Netcd.Daemon.Flags;
 internal static class ConfigFault
 {
     /// <summary>Returns the error message for a value.</summary>
-    public static string At(ConfigNode node, string key, string problem) =>
+    public static string At(YamlNode node, string key, string problem) =>
         $"line {node.Line}: {(key.Length > 0 ? $"{key}: " : "")}{problem}";
 
     /// <summary>Creates the error for a value whose type does not match the flag.</summary>
-    public static FlagValueException WrongType(ConfigNode node, FlagDefinition flag, bool isList)
+    public static FlagValueException WrongType(YamlNode node, FlagDefinition flag, bool isList)
     {
         if (isList)
         {
-            var asList = node.Kind == ConfigKind.String ? $"; write [{node.Text}]" : "";
+            var asList = node.Kind == YamlKind.String ? $"; write [{node.Text}]" : "";
             return Expected(node, flag.ConfigKey, "a list", asList);
         }
 
@@ -40,30 +41,30 @@ internal static class ConfigFault
     /// <param name="advice">What to do, from the semicolon on.</param>
     /// <param name="isShown">Whether the message may contain the value: where text belongs, it may be a secret.</param>
     public static FlagValueException Expected(
-        ConfigNode node, string key, string wanted, string advice = "", bool isShown = false)
+        YamlNode node, string key, string wanted, string advice = "", bool isShown = false)
     {
         var found = node.Kind switch
         {
-            ConfigKind.Array => "a list",
-            ConfigKind.Object => "a map",
-            _ when isShown => node.Kind == ConfigKind.String ? GoText.Quote(node.Text) : node.Text,
-            ConfigKind.Bool => "true or false",
-            ConfigKind.Number => "a number",
+            YamlKind.Array => "a list",
+            YamlKind.Object => "a map",
+            _ when isShown => node.Kind == YamlKind.String ? GoText.Quote(node.Text) : node.Text,
+            YamlKind.Bool => "true or false",
+            YamlKind.Number => "a number",
             _ => "text",
         };
         return new(At(node, key, $"expected {wanted}, found {found}{advice}"));
     }
 
-    private static string AdviceOnText(ConfigNode node) => node.Kind switch
+    private static string AdviceOnText(YamlNode node) => node.Kind switch
     {
-        ConfigKind.Number or ConfigKind.Bool => "; put it in quotes",
-        ConfigKind.Array => "; write one text with commas between the values",
+        YamlKind.Number or YamlKind.Bool => "; put it in quotes",
+        YamlKind.Array => "; write one text with commas between the values",
         _ => "",
     };
 
-    private static string AdviceOnNumber(ConfigNode node, FlagKind kind)
+    private static string AdviceOnNumber(YamlNode node, FlagKind kind)
     {
-        if (node.Kind != ConfigKind.String)
+        if (node.Kind != YamlKind.String)
         {
             return "";
         }

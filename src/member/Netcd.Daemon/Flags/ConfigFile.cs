@@ -3,7 +3,7 @@ using System.Text;
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.Disk;
-using YamlDotNet.Core;
+using Netcd.Yaml;
 
 namespace Netcd.Daemon.Flags;
 
@@ -56,7 +56,7 @@ internal static class ConfigFile
     {
         var values = new FlagValues();
         var root = Load(text);
-        if (root.Kind is not (ConfigKind.Object or ConfigKind.Null))
+        if (root.Kind is not (YamlKind.Object or YamlKind.Null))
         {
             throw ConfigFault.Expected(root, "", "a map of keys and values");
         }
@@ -66,7 +66,7 @@ internal static class ConfigFile
             var found = flag.ConfigKey.Length > 0
                 ? Find(root, flag.ConfigKey) ?? ConfigKeys.FindOther(root, flag)
                 : null;
-            if (found is { Kind: not ConfigKind.Null } node)
+            if (found is { Kind: not YamlKind.Null } node)
             {
                 Set(values, flag, node);
                 if (notes is not null && flag.Kind == FlagKind.Duration)
@@ -97,28 +97,27 @@ internal static class ConfigFile
         }
     }
 
-    private static ConfigNode Load(string text)
+    private static YamlNode Load(string text)
     {
-        var parser = new Parser(new StringReader(text.TrimStart('\ufeff')));
         try
         {
-            return new YamlReader(parser).Read();
+            return YamlReader.Read(text);
         }
-        catch (YamlException problem)
+        catch (YamlTextException problem)
         {
-            throw new FlagValueException(YamlFault.Describe(problem, text, parser.Current?.End.Line ?? 1));
+            throw new FlagValueException(YamlFault.Describe(problem, text));
         }
     }
 
-    private static ConfigNode? Find(ConfigNode root, string key)
+    private static YamlNode? Find(YamlNode root, string key)
     {
-        ConfigNode? node = root;
+        YamlNode? node = root;
         var name = new StringBuilder();
         foreach (var part in key.Split('.'))
         {
-            if (node is not { Kind: ConfigKind.Object })
+            if (node is not { Kind: YamlKind.Object })
             {
-                return node is null or { Kind: ConfigKind.Null }
+                return node is null or { Kind: YamlKind.Null }
                     ? null
                     : throw ConfigFault.Expected(node, name.ToString(), "a map of keys and values");
             }
@@ -130,7 +129,7 @@ internal static class ConfigFile
         return node;
     }
 
-    private static void Set(FlagValues values, FlagDefinition flag, ConfigNode node)
+    private static void Set(FlagValues values, FlagDefinition flag, YamlNode node)
     {
         var text = TextOf(flag, node);
         if (text.Contains('\0', StringComparison.Ordinal))
@@ -155,7 +154,7 @@ internal static class ConfigFile
         {
             throw new ConfigUrlException(ConfigFault.At(node, flag.ConfigKey, problem.Message));
         }
-        catch (FlagValueException) when (node.Kind == ConfigKind.Number)
+        catch (FlagValueException) when (node.Kind == YamlKind.Number)
         {
             throw ConfigFault.WrongType(node, flag, isList: false);
         }
@@ -172,24 +171,25 @@ internal static class ConfigFile
     }
 
     /// <summary>Converts a value to the flag's text. The value must have the flag's type.</summary>
-    private static string TextOf(FlagDefinition flag, ConfigNode node)
+    private static string TextOf(FlagDefinition flag, YamlNode node)
     {
         var wanted = flag.Kind switch
         {
-            FlagKind.Bool => ConfigKind.Bool,
+            FlagKind.Bool => YamlKind.Bool,
             FlagKind.Int or FlagKind.Int64 or FlagKind.UInt or FlagKind.UInt32 or FlagKind.UInt64
-                or FlagKind.Duration => ConfigKind.Number,
-            _ when IsList(flag) => ConfigKind.Array,
-            _ => ConfigKind.String,
+                or FlagKind.Duration => YamlKind.Number,
+            _ when IsList(flag) => YamlKind.Array,
+            _ => YamlKind.String,
         };
         if (node.Kind != wanted)
         {
-            throw ConfigFault.WrongType(node, flag, wanted == ConfigKind.Array);
+            throw ConfigFault.WrongType(node, flag, wanted == YamlKind.Array);
         }
 
-        if (node.Kind == ConfigKind.Array)
+        if (node.Kind == YamlKind.Array)
         {
-            return node.Items.Find(static item => item.Kind is not (ConfigKind.String or ConfigKind.Null)) is { } bad
+            var bad = node.Items.FirstOrDefault(static item => item.Kind is not (YamlKind.String or YamlKind.Null));
+            return bad is not null
                 ? throw ConfigFault.Expected(bad, flag.ConfigKey, "text in the list")
                 : string.Join(',', node.Items.Select(static item => item.Text));
         }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Netcd.Yaml;
 
 namespace Netcd.Daemon.Flags;
 
@@ -16,11 +17,11 @@ internal static class ConfigKeys
         ("experimental-snapshot-catchup-entries", "experimental-snapshot-catch-up-entries");
 
     /// <summary>Returns the value under etcd's other spelling of a flag's key.</summary>
-    public static ConfigNode? FindOther(ConfigNode root, FlagDefinition flag) =>
+    public static YamlNode? FindOther(YamlNode root, FlagDefinition flag) =>
         flag.Name == Other.Flag ? root.Find(Other.Key) : null;
 
     /// <summary>Adds a warning for each unknown key, with the most similar known key.</summary>
-    public static void Check(ConfigNode root, List<StartNote> notes)
+    public static void Check(YamlNode root, List<StartNote> notes)
     {
         string[] known = [.. FlagTable.All.Select(flag => flag.ConfigKey).Where(key => key.Length > 0), Other.Key];
         foreach (var key in Paths(root, ""))
@@ -44,7 +45,7 @@ internal static class ConfigKeys
     /// <summary>
     /// Adds a warning for a duration that was probably written in seconds or milliseconds instead of nanoseconds.
     /// </summary>
-    public static void CheckDuration(string key, ConfigNode node, List<StartNote> notes)
+    public static void CheckDuration(string key, YamlNode node, List<StartNote> notes)
     {
         if (long.TryParse(node.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var nanoseconds)
             && nanoseconds is > 0 and < MeantNanosecondsMin)
@@ -60,7 +61,7 @@ internal static class ConfigKeys
         known.Equals(key, StringComparison.OrdinalIgnoreCase)
         || known.StartsWith($"{key}.", StringComparison.OrdinalIgnoreCase);
 
-    private static IEnumerable<string> Paths(ConfigNode node, string prefix)
+    private static IEnumerable<string> Paths(YamlNode node, string prefix)
     {
         foreach (var (name, member) in node.Members)
         {

@@ -1,4 +1,4 @@
-using YamlDotNet.Core;
+using Netcd.Yaml;
 
 namespace Netcd.Daemon.Flags;
 
@@ -6,25 +6,24 @@ namespace Netcd.Daemon.Flags;
 internal static class YamlFault
 {
     private const char NoBreakSpace = '\u00a0';
+    private const string NoAnchor = "there is no anchor ";
 
     /// <param name="problem">The error that the parser reported.</param>
     /// <param name="text">The content of the file.</param>
-    /// <param name="reached">The last line that was parsed, for errors without a position.</param>
-    public static string Describe(YamlException problem, string text, long reached)
+    public static string Describe(YamlTextException problem, string text)
     {
         if (problem.Message.Contains("invalid tab", StringComparison.Ordinal)
             || problem.Message.Contains("tab character", StringComparison.Ordinal))
         {
             var line = LineOf(
                 text, static line => line.AsSpan(0, line.Length - line.TrimStart().Length).Contains('\t'));
-            return $"line {line ?? reached}: found a tab character that violates indentation; use spaces";
+            return $"line {line ?? problem.LastLine}: found a tab character that violates indentation; use spaces";
         }
 
-        var place = problem.End.Index > 0 ? problem.End.Line : reached;
         var hint = LineOf(text, static line => line.Contains(NoBreakSpace, StringComparison.Ordinal)) is { } odd
             ? $"; line {odd} has a no-break space"
             : "";
-        return $"line {place}: {WordsOf(problem.Message)}{hint}";
+        return $"line {problem.LastLine}: {WordsOf(problem.Message)}{hint}";
     }
 
     private static string WordsOf(string message) => message switch
@@ -35,7 +34,9 @@ internal static class YamlFault
             "did not find expected node content",
         _ when message.Contains("anchor or alias", StringComparison.Ordinal) =>
             "a text that begins with * or & belongs in quotes",
-        _ => message.TrimEnd('.'),
+        _ when message.StartsWith(NoAnchor, StringComparison.Ordinal) =>
+            $"unknown anchor {message[NoAnchor.Length..]} referenced",
+        _ => message,
     };
 
     private static long? LineOf(string text, Predicate<string> isMeant)

@@ -54,6 +54,14 @@ public sealed class YamlTextTests
     }
 
     [Fact]
+    public void Aliases_cannot_nest_without_limit()
+    {
+        var lines = Enumerable.Range(1, 3).Select(level => $"a{level}: &a{level} {new string('[', 100)}*a{level - 1}{new string(']', 100)}");
+        var yaml = $"a0: &a0 x\n{string.Join('\n', lines)}";
+        Assert.StartsWith("line 4, ", Assert.Throws<ObjectFormatException>(() => YamlText.Read(yaml)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Keys_whose_order_has_cycles_can_be_written()
     {
         var random = new Random(1);

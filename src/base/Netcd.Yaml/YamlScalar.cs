@@ -3,7 +3,7 @@ using Netcd.Base.GoSyntax;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace Netcd.Daemon.Flags;
+namespace Netcd.Yaml;
 
 /// <summary>
 /// Determines the type of a YAML 1.1 scalar: <c>yes</c> is true, <c>0x64</c> and <c>1_00</c> are 100, <c>~</c> is null,
@@ -19,21 +19,22 @@ internal static class YamlScalar
     private static readonly string[] Falses =
         ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"];
 
-    public static ConfigNode Resolve(Scalar scalar)
+    public static YamlNode Resolve(Scalar scalar)
     {
         var text = scalar.Value;
         var tag = scalar.Tag.IsEmpty ? "" : scalar.Tag.Value;
         if (tag.EndsWith(":str", StringComparison.Ordinal)
             || (scalar.Style != ScalarStyle.Plain && tag.Length == 0))
         {
-            return new ConfigNode(ConfigKind.String, text);
+            return new YamlNode(YamlKind.String, text);
         }
 
-        return Nulls.Contains(text) ? new ConfigNode(ConfigKind.Null, "")
-            : Trues.Contains(text) ? new ConfigNode(ConfigKind.Bool, "true")
-            : Falses.Contains(text) ? new ConfigNode(ConfigKind.Bool, "false")
-            : Number(text) is { } number ? new ConfigNode(ConfigKind.Number, number)
-            : new ConfigNode(ConfigKind.String, text);
+        var (kind, value) = Nulls.Contains(text) ? (YamlKind.Null, "")
+            : Trues.Contains(text) ? (YamlKind.Bool, "true")
+            : Falses.Contains(text) ? (YamlKind.Bool, "false")
+            : Number(text) is { } number ? (YamlKind.Number, number)
+            : (YamlKind.String, text);
+        return new YamlNode(kind, value) { Plain = scalar.Style == ScalarStyle.Plain ? text : null };
     }
 
     // Returns a number as Go writes it into JSON, or null if the text is not a number.

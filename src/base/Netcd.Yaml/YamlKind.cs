@@ -1,7 +1,7 @@
-namespace Netcd.Daemon.Flags;
+namespace Netcd.Yaml;
 
 /// <summary>The types of JSON values, with the names that Go's decoder uses.</summary>
-internal enum ConfigKind
+public enum YamlKind
 {
     Null,
     Bool,
