@@ -70,7 +70,7 @@ class Operator:
                     self.join(self.stage[found[1]], re.findall("«([^»]*)»", found[2]), "any wal-dir" in guide.text)
             if not guide.succeeds():
                 return guide.text
-            for disarm in re.findall("If its cause is gone, run (etcdctl alarm disarm)", guide.text):
+            for disarm in re.findall("If its cause is gone, run (etcdctl alarm disarm --expect-cluster=[0-9a-f]+)", guide.text):
                 self.must(Command(self.stage, disarm))
             return None
         except Stopped as stopped:

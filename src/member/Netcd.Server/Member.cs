@@ -504,7 +504,7 @@ public sealed class Member : IMember, IDisposable
                     new LossMark(lost.Term, lost).Write(options.Disk, _core.Layout);
                 }
 
-                throw new LostLogException(lost.Index, last, options.Name);
+                throw new LostLogException(lost.Index, last, options.Name, ClusterId);
             },
         };
         var logLoop = new LogLoop(logWriter, _core.Raft, options.Runtime, _core.Lifetime.Fail);

@@ -87,7 +87,7 @@ public sealed class CommandLineProgram
         var flags = command.AllFlags();
         try
         {
-            var invocation = Parse(search, flags, cancellation);
+            var invocation = Parse(arguments, search, flags, cancellation);
             if (command.Run is null || invocation.Bool("help"))
             {
                 ShowHelp(command);
@@ -116,7 +116,8 @@ public sealed class CommandLineProgram
         }
     }
 
-    private Invocation Parse(CommandSearch search, FlagSet flags, CancellationToken cancellation)
+    private Invocation Parse(
+        IReadOnlyList<string> line, CommandSearch search, FlagSet flags, CancellationToken cancellation)
     {
         var beforeDashes = -1;
         var arguments = search.Command.TakesRawArguments
@@ -127,6 +128,7 @@ public sealed class CommandLineProgram
             Command = search.Command,
             CalledAs = search.CalledAs,
             Arguments = arguments,
+            Line = line,
             ArgumentsBeforeDashes = beforeDashes,
             Flags = flags,
             Console = _console,

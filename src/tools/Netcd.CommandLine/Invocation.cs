@@ -12,6 +12,9 @@ public sealed class Invocation
 
     public required IReadOnlyList<string> Arguments { get; init; }
 
+    /// <summary>All words after the program's name, as they were typed.</summary>
+    public IReadOnlyList<string> Line { get; init; } = [];
+
     /// <summary>Number of arguments before the first <c>--</c>; -1 if there is none.</summary>
     public required int ArgumentsBeforeDashes { get; init; }
 

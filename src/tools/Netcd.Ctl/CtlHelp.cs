@@ -1,6 +1,7 @@
 using Netcd.CommandLine.Help;
 using Netcd.Commands;
 using Netcd.Ctl.Nodes;
+using Netcd.Ctl.Session;
 
 namespace Netcd.Ctl;
 
@@ -50,7 +51,7 @@ internal static class CtlHelp
                 ("k8s restore", "See what a namespace lacks compared with a backup; --yes writes it",
                     "etcdctl k8s restore -n logging --from=backups")))
         {
-            Options = [NodeFlag.Help],
+            Options = [NodeFlag.Help, ClusterCheck.Help],
         };
     }
 }

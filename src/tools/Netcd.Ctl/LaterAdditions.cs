@@ -1,4 +1,5 @@
 using Netcd.CommandLine;
+using Netcd.Commands.Nodes;
 using Netcd.Ctl.Commands.Kv;
 using Netcd.Ctl.Commands.Maintenance;
 using Netcd.Ctl.Nodes;
@@ -8,7 +9,7 @@ namespace Netcd.Ctl;
 
 /// <summary>
 /// The commands and flags that etcdctl got after 3.5. They always work, but they are hidden unless a later release is
-/// selected, because the default help pages must equal those of 3.5. Besides them, only <c>--node</c> is hidden.
+/// selected, because the default help pages must equal those of 3.5. Besides them, only netcd's flags are hidden.
 /// </summary>
 internal static class LaterAdditions
 {
@@ -17,7 +18,8 @@ internal static class LaterAdditions
         command.IsHidden &= !release.ShowsAdditionsOf(MinorOf(command.Name));
         foreach (var flag in command.Flags.Sorted.Concat(command.PersistentFlags.Sorted))
         {
-            flag.IsHidden &= flag.Name == NodeFlag.Name || !release.ShowsAdditionsOf(MinorOf(flag.Name));
+            flag.IsHidden &= flag.Name is NodeFlag.Name or ExpectFlags.Cluster
+                || !release.ShowsAdditionsOf(MinorOf(flag.Name));
         }
 
         foreach (var child in command.Children)

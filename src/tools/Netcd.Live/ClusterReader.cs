@@ -29,6 +29,9 @@ public sealed class ClusterReader : IStoreReader
 
     public string Name => string.Join(',', _options.Endpoints.Select(ShownEndpoint.Of));
 
+    /// <summary>The cluster that has answered last, in hexadecimal digits; empty before the first read.</summary>
+    public string ClusterId { get; private set; } = "";
+
     public int UnconfirmedHistories { get; private set; }
 
     /// <summary>The reader's client, with the time limit of its calls.</summary>
@@ -193,7 +196,7 @@ public sealed class ClusterReader : IStoreReader
             : Client;
         try
         {
-            return await client.Kv.RangeAsync(request, cancellation);
+            return Noted(await client.Kv.RangeAsync(request, cancellation));
         }
         catch (EtcdException problem) when (canShrink && PageSize.CanCause(problem.Code))
         {
@@ -219,6 +222,12 @@ public sealed class ClusterReader : IStoreReader
         }
     }
 
+    private RangeResponse Noted(RangeResponse answer)
+    {
+        ClusterId = answer.Header is { ClusterId: not 0 and var id } ? $"{id:x}" : "";
+        return answer;
+    }
+
     private async Task<(ByteString Key, long Revision)> FindProbeAsync(CancellationToken cancellation)
     {
         EtcdException? refusal = null;
@@ -227,7 +236,7 @@ public sealed class ClusterReader : IStoreReader
             try
             {
                 var answer = await Client.Kv.RangeAsync(new RangeRequest { Key = key, KeysOnly = true }, cancellation);
-                return (key, answer.Header.Revision);
+                return (key, Noted(answer).Header.Revision);
             }
             catch (EtcdException problem) when (problem.Code == StatusCode.PermissionDenied)
             {

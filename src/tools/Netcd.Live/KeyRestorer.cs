@@ -20,6 +20,9 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
 
     public IStoreReader Reader => cluster;
 
+    /// <inheritdoc cref="ClusterReader.ClusterId"/>
+    public string ClusterId => cluster.ClusterId;
+
     /// <summary>What follows "run the command again" in an error.</summary>
     public string Again { get; set; } = "";
 

@@ -36,6 +36,93 @@ public sealed class TargetTests
         Assert.Equal("OK\nOK\n", await host.OkAsync($"etcdctl put --node=true {Events} 1; mkfifo pipe; etcdctl put --node pipe 1"));
     }
 
+    [Theory]
+    [InlineData("set -a; . /etc/etcd.env; ETCDCTL_ENDPOINTS=127.0.0.1:2379; ", "")]
+    [InlineData("", "--endpoints=127.0.0.1:2379")]
+    public async Task Endpoints_of_another_cluster_than_that_of_the_named_member_are_refused(string variables, string flag)
+    {
+        await using var host = await TwoClustersAsync();
+
+        var refused = await host.RunAsync($"{variables}etcdctl --node={Events} {flag} del /registry/b");
+
+        Assert.Equal((1, "/registry/a /registry/b", "/registry/a /registry/b"), (refused.ExitCode, await KeysAsync(host, 2379), await KeysAsync(host, 2383)));
+        await host.OkAsync(variables + CommandsIn(refused).First());
+        Assert.Equal(("/registry/a /registry/b", "/registry/a"), (await KeysAsync(host, 2379), await KeysAsync(host, 2383)));
+        await host.OkAsync(variables + CommandsIn(refused).Last());
+        Assert.Equal("/registry/a", await KeysAsync(host, 2379));
+    }
+
+    [Fact]
+    public async Task Without_the_files_of_the_named_member_its_ports_decide()
+    {
+        await using var host = await TwoClustersAsync();
+        await host.OkAsync($"sed -i s#/var/lib/#/elsewhere/# {Events}");
+
+        Assert.Equal(1, (await host.RunAsync($"ETCDCTL_ENDPOINTS=127.0.0.1:2379 etcdctl --node={Events} del /registry/b")).ExitCode);
+        Assert.Equal("1\n", await host.OkAsync($"ETCDCTL_ENDPOINTS=localhost:2383 etcdctl --node={Events} del /registry/b"));
+        Assert.Equal("/registry/b\nold\n", await host.OkAsync($"etcdctl --node={Events} --endpoints=127.0.0.1:2379 get /registry/b"));
+    }
+
+    [Fact]
+    public async Task A_change_with_endpoints_of_two_clusters_is_refused_and_a_read_is_not()
+    {
+        await using var host = await TwoClustersAsync();
+        const string Both = "etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:2383";
+
+        foreach (var line in new[] { "put /registry/c new", "compaction 2", "member add m2 --peer-urls=http://127.0.0.1:1 --learner --promote --yes", "revert /registry/b --rev=2" })
+        {
+            Assert.StartsWith("Error: the endpoints belong to different clusters.", (await host.RunAsync($"{Both} {line}")).Error, StringComparison.Ordinal);
+        }
+
+        await host.OkAsync($"{Both} endpoint status; {Both} get /registry/a; {Both} defrag");
+        await host.OkAsync(CommandsIn(await host.RunAsync($"{Both} del /registry/b")).Last());
+        Assert.Equal(("/registry/a /registry/b", "/registry/a"), (await KeysAsync(host, 2379), await KeysAsync(host, 2383)));
+    }
+
+    [Fact]
+    public async Task An_endpoint_that_is_down_or_hangs_does_not_keep_a_change_from_the_other()
+    {
+        await using var host = await TwoClustersAsync();
+
+        await host.OkAsync("kill -STOP $(cat etcd-events.pid); etcdctl --endpoints=127.0.0.1:1,127.0.0.1:2383,127.0.0.1:2379 --command-timeout=2s del /registry/b");
+
+        await host.OkAsync("kill -CONT $(cat etcd-events.pid)");
+        Assert.Equal(("/registry/a", "/registry/a /registry/b"), (await KeysAsync(host, 2379), await KeysAsync(host, 2383)));
+    }
+
+    [Fact]
+    public async Task A_printed_revert_changes_only_the_cluster_whose_difference_was_shown()
+    {
+        await using var host = await TwoClustersAsync();
+        const string There = "ETCDCTL_ENDPOINTS=127.0.0.1:2383";
+        await host.OkAsync($"etcdctl put /registry/a new; {There} etcdctl put /registry/a new");
+        var revert = (await host.OkAsync($"{There} etcdctl revert /registry/a --rev=3")).TrimEnd().Split('\n')[^1];
+
+        foreach (var elsewhere in new[] { "", "ETCDCTL_ENDPOINTS=127.0.0.1:1" })
+        {
+            Assert.StartsWith("Error: this command is for cluster ", (await host.RunAsync($"{elsewhere} {revert}")).Error, StringComparison.Ordinal);
+        }
+
+        Assert.Equal("new\n", await host.OkAsync("etcdctl get /registry/a --print-value-only"));
+        Assert.Equal("old\n", await host.OkAsync($"export {There}; {revert} > /dev/null; etcdctl get /registry/a --print-value-only"));
+    }
+
+    [Theory]
+    [InlineData("etcdutl defrag --data-dir=/var/lib/etcd-events --expect-cluster=ID")]
+    [InlineData("etcdutl defrag --data-dir=/var/lib/etcd --expect-cluster=ID --expect-member=1")]
+    [InlineData("etcdutl recover --data-dir=/var/lib/etcd-events --undo --yes --expect-cluster=ID")]
+    [InlineData("etcdctl recover --endpoints=127.0.0.1:2383 --yes --expect-cluster=ID")]
+    public async Task A_command_with_an_ID_refuses_another_cluster_or_member(string line)
+    {
+        await using var host = await TwoClustersAsync();
+        var id = (await host.OkAsync("etcdctl member list -w json --hex | grep -Po '(?<=cluster_id\":\")\\w+'")).Trim();
+
+        var refused = await host.RunAsync(line.Replace("=ID", $"={id}", StringComparison.Ordinal));
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Matches($"this command is for (.* of )?cluster {id}", refused.Error);
+    }
+
     private static IEnumerable<string> CommandsIn(ProcessResult refused) =>
         refused.Error.Split('\n').Where(static line => line.StartsWith("  ", StringComparison.Ordinal)).Select(static line => line[2..]);
 

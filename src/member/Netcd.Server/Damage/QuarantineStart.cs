@@ -89,7 +89,7 @@ internal sealed class QuarantineStart(
         }
         catch (CorruptionException broken) when (broken != finding && snapshots.ReadFailure is null && HasOtherVoters())
         {
-            var advice = $"The other voters have the data; run: {RepairText.ReplaceCommand(options.Name)}";
+            var advice = $"The other voters have the data; run: {RepairText.ReplaceCommand(options.Name, null)}";
             throw new CorruptionException(broken.Place, $"{broken.Problem}. {advice}", broken);
         }
     }

@@ -50,9 +50,9 @@ public static class RepairText
         if (sound.Count > 0)
         {
             return missing.Count == 0
-                ? $"{first}. If it stays in quarantine, run: {ReplaceCommand(options.Name)}"
+                ? $"{first}. If it stays in quarantine, run: {ReplaceCommand(options.Name, core.ClusterId)}"
                 : $"{first}. If they are in quarantine too, remove this one, and add it again when the rest serve; "
-                    + $"run: etcdctl member remove {core.Id}";
+                    + $"run: etcdctl member remove {core.Id} --expect-cluster={core.ClusterId:x}";
         }
 
         // Of two voters, each has all committed entries. The only voter can go on with a damaged value.
@@ -67,5 +67,8 @@ public static class RepairText
             + SalvageAdvice(options.DataDirectory, options.WalDirectory);
     }
 
-    internal static string ReplaceCommand(string name) => $"etcdctl member replace {ShellText.Quote(name)}";
+    /// <param name="name">The member.</param>
+    /// <param name="cluster">Its cluster; null if the log has not told.</param>
+    internal static string ReplaceCommand(string name, ulong? cluster) =>
+        $"etcdctl member replace {ShellText.Quote(name)}{(cluster is { } id ? $" --expect-cluster={id:x}" : "")}";
 }

@@ -71,7 +71,8 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
         if (isAlone && stored.Loss is { Entries: { IsReported: true } reported } && last < reported.Index)
         {
             throw new MemberStartException(
-                $"{LostLogException.TextOf(reported.Index, last, options.Name)} (or, {RollbackAdvice})");
+                LostLogException.TextOf(reported.Index, last, options.Name, stored.Metadata.ClusterId)
+                + $" (or, {RollbackAdvice})");
         }
 
         // It would skip new writes up to the database's entry.

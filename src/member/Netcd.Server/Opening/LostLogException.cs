@@ -6,13 +6,13 @@ namespace Netcd.Server.Opening;
 /// <summary>
 /// Ends a member whose leader counts on entries that its log lacks. The text begins like that of etcd's panic.
 /// </summary>
-public sealed class LostLogException(LogIndex acknowledged, LogIndex last, string name)
-    : Exception(TextOf(acknowledged, last, name))
+public sealed class LostLogException(LogIndex acknowledged, LogIndex last, string name, ulong cluster)
+    : Exception(TextOf(acknowledged, last, name, cluster))
 {
     internal const string Beginning = "tocommit(";
 
-    internal static string TextOf(LogIndex acknowledged, LogIndex last, string name) =>
+    internal static string TextOf(LogIndex acknowledged, LogIndex last, string name, ulong cluster) =>
         $"{Beginning}{acknowledged}) is out of range [lastIndex({last})]. Was the raft log corrupted, truncated, or "
         + "lost? The data directory is empty or outdated. Check --data-dir, and that its disk is mounted. If the data "
-        + $"is lost, run: {RepairText.ReplaceCommand(name)}";
+        + $"is lost, run: {RepairText.ReplaceCommand(name, cluster)}";
 }

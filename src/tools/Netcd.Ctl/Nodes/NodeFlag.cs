@@ -29,6 +29,10 @@ internal static class NodeFlag
     /// <summary>Returns the member that the command uses; null for none.</summary>
     public static NodeMember? MemberOf(Invocation invocation) => ValueOf(invocation).Member;
 
+    /// <summary>Returns the member of <c>--node=FILE</c>; null for none.</summary>
+    public static NodeMember? NamedMemberOf(Invocation invocation) =>
+        ValueOf(invocation) is { File: not null } value ? value.Member : null;
+
     /// <summary>Returns the commands for the cluster's machines, also if the endpoints were given by hand.</summary>
     public static NodeCommands? CommandsOf(Invocation invocation)
     {
@@ -42,7 +46,7 @@ internal static class NodeFlag
 
     /// <summary>Returns the flag as a printed command must repeat it; null if that needs none.</summary>
     public static string? Repeated(Invocation invocation) =>
-        invocation.Console.Environment.GetValueOrDefault(InheritedFlags.Variable(Name)) is { Length: > 0 } ? null
+        InheritedFlags.IsInherited(invocation, Name) ? null
         : ValueOf(invocation) is { File: { } file } ? $"--{Name}={file}"
         : ValueOf(invocation) is { IsOn: true } or { Member: not null } ? $"--{Name}"
         : null;

@@ -17,9 +17,9 @@ namespace Netcd.Ctl.Session;
 internal sealed class CommandSession : IAsyncDisposable
 {
     private readonly Invocation _invocation;
-    private readonly EtcdClientOptions _options;
     private readonly AttemptLog _log;
     private readonly List<EtcdClient> _clients = [];
+    private EtcdClientOptions _options;
 
     private CommandSession(Invocation invocation, EtcdClientOptions options, AttemptLog log, Printer printer)
     {
@@ -35,6 +35,9 @@ internal sealed class CommandSession : IAsyncDisposable
 
     /// <summary>The cluster's endpoints, from a flag, the environment or DNS.</summary>
     public IReadOnlyList<string> Endpoints => _options.Endpoints;
+
+    /// <summary>The cluster to which the endpoints belong; empty if the command line gave no reason to ask.</summary>
+    public string ClusterId { get; private set; } = "";
 
     public TimeSpan CommandTimeout => _invocation.Duration(GlobalFlags.CommandTimeout);
 
@@ -74,7 +77,15 @@ internal sealed class CommandSession : IAsyncDisposable
         options = options with { AttemptFailed = attempt => log.Write("etcd-client", attempt) };
         var printer = Printer.Create(
             invocation.Text(GlobalFlags.WriteOut), invocation.Bool(GlobalFlags.Hex), invocation.Console);
-        return new CommandSession(invocation, options, log, printer);
+        var session = new CommandSession(invocation, options, log, printer);
+        if (new ClusterCheck(invocation, options) is { IsNeeded: true } check)
+        {
+            await session.CheckedOptionsAsync();
+            session._options = options with { Endpoints = await check.RunAsync() };
+            session.ClusterId = check.ClusterId;
+        }
+
+        return session;
     }
 
     /// <summary>A <see cref="StoreOpener"/> for the cluster that the global flags name.</summary>

@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.CommandLine;
+using Netcd.Commands.Nodes;
 using Netcd.Ctl.Nodes;
 
 namespace Netcd.Ctl.Session;
@@ -60,6 +61,7 @@ internal static class GlobalFlags
             DiscoverySrv, "", "domain name to query for SRV records describing cluster endpoints", 'd');
         flags.String(DiscoverySrvName, "", "service name to query when using DNS discovery");
         NodeFlag.AddTo(flags);
+        flags.String(ExpectFlags.Cluster, "", "the ID of the cluster that is meant").IsHidden = true;
 
         // Flags of etcdctl 3.6 and 3.7. They are hidden because the help page must equal that of 3.5.
         flags.Int(

@@ -1,6 +1,7 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
+using Netcd.Commands.Nodes;
 
 namespace Netcd.Ctl.Session;
 
@@ -25,7 +26,7 @@ internal static class InheritedFlags
             used.Add(name);
         }
 
-        foreach (var flag in invocation.Command.InheritedFlags().Sorted)
+        foreach (var flag in invocation.Command.InheritedFlags().Sorted.Where(HasVariable))
         {
             var variable = Variable(flag.Name);
             if (flag.IsChanged)
@@ -60,6 +61,13 @@ internal static class InheritedFlags
     }
 
     public static string Variable(string flag) => Prefix + flag.Replace('-', '_').ToUpperInvariant();
+
+    /// <summary>Whether the flag's variable is set.</summary>
+    public static bool IsInherited(Invocation invocation, string flag) =>
+        invocation.Console.Environment.GetValueOrDefault(Variable(flag)) is { Length: > 0 };
+
+    // With a variable for it, every printed command that has this flag would fail.
+    private static bool HasVariable(Flag flag) => flag.Name != ExpectFlags.Cluster;
 
     private const string ConflictText = "conflicting environment variable is shadowed by corresponding command-line "
         + "flag (either unset environment variable or disable flag))";

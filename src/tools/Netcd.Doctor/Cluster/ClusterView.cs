@@ -13,11 +13,11 @@ internal sealed class ClusterView
     public ClusterView(Observations observations, CommandText commands)
     {
         Observations = observations;
-        Commands = commands;
         var answers = observations.Endpoints.Where(static one => one.Statuses.Count > 0).ToList();
         ClusterId = answers.Select(static one => (one.Statuses[^1].ClusterId, one.Statuses[^1].MemberId))
             .Where(static one => one.ClusterId.Length > 0).Distinct()
             .GroupBy(static one => one.ClusterId, StringComparer.Ordinal).MaxBy(static one => one.Count())?.Key ?? "";
+        Commands = commands.For(ClusterId);
         var own = answers.Where(one => one.Statuses[^1].ClusterId is var id && (id == "" || id == ClusterId)).ToList();
         var list = own.Where(static one => one.MemberLists.Count > 0)
             .OrderByDescending(static one => one.QuorumReads?.Works() == true)

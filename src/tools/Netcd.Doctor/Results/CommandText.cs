@@ -9,7 +9,13 @@ namespace Netcd.Doctor.Results;
 /// <param name="HasEndpointsVariable">Whether <c>ETCDCTL_ENDPOINTS</c> is set, so that the flag is refused.</param>
 public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints, bool HasEndpointsVariable)
 {
+    public const string ClusterFlag = "expect-cluster";
+    public const string MemberFlag = "expect-member";
+
     public static CommandText Plain { get; } = new([], null, false);
+
+    /// <summary>The cluster that a command must find before it changes anything; empty if that is unknown.</summary>
+    public string ClusterId { get; private init; } = "";
 
     /// <summary>The value of <c>--metrics-urls</c>, for the commands that have it; null if it was not used.</summary>
     public string? MetricsUrls { get; init; }
@@ -19,6 +25,24 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
 
     /// <summary>Quotes a word for a POSIX shell, if it needs that.</summary>
     public static string Quote(string word) => ShellText.Quote(word);
+
+    /// <summary>Whether a command of <c>etcdctl</c> leaves its cluster as it is.</summary>
+    /// <param name="arguments">The command's name, and what follows it.</param>
+    public static bool OnlyReads(string arguments) => arguments.Split(' ') switch
+    {
+        ["get" or "watch" or "endpoint" or "snapshot" or "make-mirror", ..] => true,
+        ["doctor" or "clients" or "du" or "history" or "diff" or "backup", ..] or ["k8s", not "restore", ..] => true,
+        ["member" or "alarm" or "lease" or "user" or "role", "list" or "get" or "timetolive", ..] => true,
+        ["auth", "status", ..] or ["downgrade", "validate", ..] => true,
+        _ => false,
+    };
+
+    /// <summary>Returns the flags with which a command refuses other members, each after a space.</summary>
+    /// <param name="clusterId">Empty if it is unknown.</param>
+    /// <param name="memberId">Empty for any member.</param>
+    public static string Expect(string clusterId, string memberId = "") =>
+        (clusterId is "" ? "" : $" --{ClusterFlag}={Quote(clusterId)}")
+        + (memberId is "" ? "" : $" --{MemberFlag}={Quote(memberId)}");
 
     /// <summary>Returns the arguments of <c>etcdctl</c> that bring a former member back in its former role.</summary>
     public static string MemberAdd(ListedMember member) =>
@@ -42,6 +66,8 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
     public string SaveSnapshot(string file, string endpoint) =>
         Etcdctl($"snapshot save --no-clobber {Quote(file)}", endpoint);
 
+    public CommandText For(string clusterId) => this with { ClusterId = clusterId };
+
     /// <param name="arguments">The command and its arguments, quoted already.</param>
     /// <param name="endpoints">Where to send it; null for the endpoints that the user gave.</param>
     public string Etcdctl(string arguments, string? endpoints = null)
@@ -52,7 +78,11 @@ public sealed record CommandText(IReadOnlyList<string> Flags, string? Endpoints,
             var some when HasEndpointsVariable => $"ETCDCTL_ENDPOINTS={Quote(some)} etcdctl",
             var some => $"etcdctl --endpoints={Quote(some)}",
         };
-        var line = string.Join(' ', [start, .. Flags.Select(Quote), arguments]);
+
+        // Nothing after two dashes is a flag.
+        var expected = OnlyReads(arguments) ? "" : Expect(ClusterId);
+        var (front, back) = arguments.Contains(" -- ", StringComparison.Ordinal) ? (expected, "") : ("", expected);
+        var line = string.Join(' ', [start + front, .. Flags.Select(Quote), arguments + back]);
         return MetricsUrls is { } urls && arguments.Split(' ')[0] is "doctor" or "reclaim"
             ? $"{line} --metrics-urls={Quote(urls)}"
             : line;

@@ -14,6 +14,10 @@ internal static class DirectoryAdvice
         $"etcdutl {command} --data-dir={CommandText.Quote(seen.DataDirectory)}"
         + (seen.WalDirectory is { } wal ? $" --wal-dir={CommandText.Quote(wal)}" : "");
 
+    /// <summary>Returns a command of <c>etcdctl</c> for the cluster of these files.</summary>
+    public static string Etcdctl(string arguments, DirectoryObservations seen) =>
+        CommandText.Plain.For(seen.Log?.ClusterId ?? "").Etcdctl(arguments);
+
     /// <summary>The steps after a member's database has become useless.</summary>
     public static Remedy[] Recover(DirectoryObservations seen) => IsOnlyMember(seen)
         ? Salvage("This is the only member, so", seen)
@@ -49,7 +53,7 @@ internal static class DirectoryAdvice
 
     public static Remedy Add(DirectoryObservations seen) => new(
         "Add it again, and start it on an empty data directory with the printed settings.",
-        CommandText.Plain.Etcdctl(CommandText.MemberAdd(Self(seen) ?? new("", "", ["PEER_URL"], [], false))));
+        Etcdctl(CommandText.MemberAdd(Self(seen) ?? new("", "", ["PEER_URL"], [], false)), seen));
 
     /// <summary>
     /// Returns the step that makes a cluster of one, with this member's name and peer URLs. It raises the revision,
@@ -81,8 +85,10 @@ internal static class DirectoryAdvice
         new(
             $"{lead} the other members accept writes, replace this one through them. The command says when to start "
             + "it on an empty directory.",
-            $"etcdctl member replace {seen.Log?.MemberId ?? Self(seen)?.Id ?? "MEMBER_ID"}"),
-        new("If they do not, rebuild the cluster from the best of them. It shows its plan first.", "etcdctl recover"),
+            Etcdctl($"member replace {seen.Log?.MemberId ?? Self(seen)?.Id ?? "MEMBER_ID"}", seen)),
+        new(
+            "If they do not, rebuild the cluster from the best of them. It shows its plan first.",
+            Etcdctl("recover", seen)),
     ];
 
     private static bool IsOnlyMember(DirectoryObservations seen) => seen.Members.Count == 1 && Self(seen) is not null;

@@ -114,7 +114,7 @@ internal static class ObstacleRules
                 "too-new", "A newer release wrote this data.", "netcd refuses to start. The data is not damaged.",
                 new Remedy(
                     "Start that release again, and lower the cluster version one release at a time.",
-                    "etcdctl downgrade enable VERSION")),
+                    DirectoryAdvice.Etcdctl("downgrade enable VERSION", seen))),
             _ => Critical("refused", "The start refuses these files.", NoStart,
                 DirectoryAdvice.RecoverFromLog(seen, "If you have no sound copy of them")),
         };

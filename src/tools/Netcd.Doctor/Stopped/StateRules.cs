@@ -62,7 +62,7 @@ internal static class StateRules
                     new(
                         "Start the program that ran before, and find the member whose hash differs.",
                         "etcdctl endpoint hashkv --cluster"),
-                    new("Replace that member. Then disarm the alarm.", "etcdctl alarm disarm"),
+                    new("Replace that member. Then disarm the alarm.", DirectoryAdvice.Etcdctl("alarm disarm", seen)),
                 ],
             };
         }
@@ -78,7 +78,10 @@ internal static class StateRules
                 Evidence = [.. evidence, Sizes(state)],
                 Consequence = "The cluster refuses writes. While an alarm is raised, members that run different "
                     + "programs can drift apart, so disarm it before you change the program.",
-                Next = [new("Start the program that ran before, and free space.", "etcdctl reclaim")],
+                Next =
+                [
+                    new("Start the program that ran before, and free space.", DirectoryAdvice.Etcdctl("reclaim", seen)),
+                ],
             };
         }
     }

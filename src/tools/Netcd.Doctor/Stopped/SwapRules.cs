@@ -36,7 +36,12 @@ internal static class SwapRules
             {
                 Evidence = evidence,
                 Consequence = "No member can join until all members run that release.",
-                Next = [new("If you do not want that, cancel it after the start.", "etcdctl downgrade cancel")],
+                Next =
+                [
+                    new(
+                        "If you do not want that, cancel it after the start.",
+                        DirectoryAdvice.Etcdctl("downgrade cancel", seen)),
+                ],
             };
         }
     }
@@ -56,7 +61,7 @@ internal static class SwapRules
                 [
                     new(
                         "While the cluster is mixed, update and promote learners through netcd.",
-                        $"etcdctl member promote {learners[0].Id}"),
+                        DirectoryAdvice.Etcdctl($"member promote {learners[0].Id}", seen)),
                 ],
             };
         }

@@ -26,7 +26,7 @@ public sealed record RecoveryAdvice(string Again, CommandText Commands)
     [
         .. members.Where(static one => one.Stored?.IsRecovered == true).Select(static one => new Remedy(
             $"If {one} is recovered, take that back first. Run this on its machine {OwnDirectories}:",
-            "etcdutl recover --data-dir=DIR --undo")),
+            $"etcdutl recover --data-dir=DIR --undo{CommandText.Expect(one.Stored!.ClusterId, one.Listed.Id)}")),
         new($"Start {Phrases.List(members)}{outcome}."),
     ];
 

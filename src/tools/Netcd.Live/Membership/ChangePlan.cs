@@ -94,7 +94,7 @@ public sealed record ChangePlan(MemberRoll Roll, IReadOnlyList<ChangeStep> Steps
         if (others.Find(one => one != own && one.Listed.Name == joiner.Name) is { } namesake)
         {
             throw new MembershipException(
-                $"{namesake} has that name already. Use etcdctl member replace {namesake.Id:x}");
+                $"{namesake} has that name already. Use {roll.Etcdctl($"member replace {namesake.Id:x}")}");
         }
 
         if (others.Find(one => one != own && one is { IsVoter: false, HasStarted: false }) is { } stray
@@ -102,7 +102,7 @@ public sealed record ChangePlan(MemberRoll Roll, IReadOnlyList<ChangeStep> Steps
         {
             throw new MembershipException(
                 $"the learner at {string.Join(',', stray.Listed.PeerURLs)} has never started, and takes the place of a "
-                + $"new one. Start it, or run etcdctl member remove {stray.Id:x}");
+                + $"new one. Start it, or run {roll.Etcdctl($"member remove {stray.Id:x}")}");
         }
 
         // etcd 3.5 refuses to add a member while it is not connected to all voters.
@@ -111,7 +111,7 @@ public sealed record ChangePlan(MemberRoll Roll, IReadOnlyList<ChangeStep> Steps
             throw new MembershipException(
                 $"a member can join only while all voters work, and there is no sign of that from "
                 + $"{string.Join(", ", all)}. Start each, add its address to --endpoints, or remove it with "
-                + $"etcdctl member remove {down.Id:x}");
+                + roll.Etcdctl($"member remove {down.Id:x}"));
         }
     }
 

@@ -33,9 +33,12 @@ public sealed class MemberChanger : IAsyncDisposable
     /// <summary>Runs again and again while the operator is to start a member. It throws to end the change.</summary>
     public Func<CancellationToken, Task> Guard { get; set; } = static _ => Task.CompletedTask;
 
+    /// <summary>The cluster that is meant, in hexadecimal digits; empty for that of any endpoint.</summary>
+    public string ClusterId { get; init; } = "";
+
     /// <exception cref="MembershipException">No endpoint has a quorum.</exception>
-    public Task<MemberRoll> SurveyAsync(CancellationToken cancellation) =>
-        new MemberPoll(_links).RunAsync(_client.Endpoints, static (_, _) => true, cancellation);
+    public Task<MemberRoll> SurveyAsync(CancellationToken cancellation) => new MemberPoll(_links).RunAsync(
+        _client.Endpoints, (_, list) => ClusterId is "" || ClusterId == $"{list.Header.ClusterId:x}", cancellation);
 
     /// <summary>Waits until a cluster with this ID has a quorum.</summary>
     /// <param name="endpoints">Where to look, besides the client's endpoints.</param>
@@ -90,7 +93,9 @@ public sealed class MemberChanger : IAsyncDisposable
         // The alarm of a member outlives it.
         if (roll.Members.Any(static one => one.Status?.Errors.Any(IsAlarm) == true))
         {
-            _guide.Say("An alarm is still raised, and blocks writes. If its cause is gone, run etcdctl alarm disarm.");
+            _guide.Say(
+                "An alarm is still raised, and blocks writes. If its cause is gone, run "
+                + roll.Etcdctl("alarm disarm"));
         }
 
         static bool IsAlarm(string error) => error.Contains("alarm:", StringComparison.Ordinal);
@@ -155,7 +160,7 @@ public sealed class MemberChanger : IAsyncDisposable
                     : learner.HasStarted ? $"Waiting for {joiner.Name} to answer at {urls}"
                     : $"Waiting for {joiner.Name} to start and receive the data",
                 $"A large database takes minutes. See in the log of {joiner.Name} that it runs, and not on the data of "
-                + $"an earlier member. To give up, press Ctrl-C, and run etcdctl member remove {id:x}.",
+                + $"an earlier member. To give up, press Ctrl-C, and run {roll.Etcdctl($"member remove {id:x}")}",
                 applied ?? 0,
                 committed ?? 0);
             if (applied >= goal)

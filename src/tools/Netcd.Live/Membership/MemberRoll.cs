@@ -1,3 +1,5 @@
+using Netcd.Doctor.Results;
+
 namespace Netcd.Live.Membership;
 
 /// <summary>The members of a cluster that has a quorum, at one moment.</summary>
@@ -11,6 +13,9 @@ public sealed record MemberRoll(ulong ClusterId, string Endpoint, IReadOnlyList<
     public PolledMember? Find(ulong id) => Members.FirstOrDefault(one => one.Id == id);
 
     public PolledMember? Find(NewMember member) => Members.FirstOrDefault(one => one.HasUrlsOf(member));
+
+    /// <summary>Returns a command that refuses any other cluster.</summary>
+    public string Etcdctl(string arguments) => CommandText.Plain.For($"{ClusterId:x}").Etcdctl(arguments);
 
     /// <summary>Returns the <c>--initial-cluster</c> of a member that was added.</summary>
     /// <remarks>A joining member compares only the URLs, but takes all URLs of one name for one member.</remarks>

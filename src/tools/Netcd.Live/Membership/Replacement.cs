@@ -27,7 +27,7 @@ public sealed record Replacement(ulong OldId, string OldName, NewMember Successo
                     ?? throw new MembershipException(
                         $"no member has the ID {nameOrId}, or that name. The members are "
                         + $"{string.Join(", ", roll.Members)}. If it was removed already, add its successor with "
-                        + "etcdctl member add NAME --peer-urls=URLS --learner --promote"),
+                        + roll.Etcdctl("member add NAME --peer-urls=URLS --learner --promote")),
                 [var only] =>
                     Of(only, begun.FirstOrDefault(one => only.HasUrlsOf(one.Successor) && one.IsHalfDone(roll))),
                 _ => throw new MembershipException($"{string.Join(" and ", named)} have the same name: give an ID"),
@@ -55,7 +55,7 @@ public sealed record Replacement(ulong OldId, string OldName, NewMember Successo
             ? plan
             : throw new MembershipException(
                 $"{old} works, so it may have been replaced already. "
-                + (old.IsVoter ? "" : $"If it only lacks its vote, run etcdctl member promote {OldId:x}. ")
+                + (old.IsVoter ? "" : $"If it only lacks its vote, run {roll.Etcdctl($"member promote {OldId:x}")}. ")
                 + $"To replace it all the same, repeat the command with its ID {OldId:x} in place of its name");
     }
 

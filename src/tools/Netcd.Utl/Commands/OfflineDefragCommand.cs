@@ -1,5 +1,6 @@
 using Netcd.CommandLine;
 using Netcd.Commands.Files;
+using Netcd.Commands.Nodes;
 using Netcd.Offline.Maintenance;
 
 namespace Netcd.Utl.Commands;
@@ -14,6 +15,7 @@ internal static class OfflineDefragCommand
             Run = invocation =>
             {
                 var directory = invocation.Text("data-dir");
+                ExpectFlags.Require(invocation, directory, invocation.Text("wal-dir"));
                 return OfflineWork.RunInterruptiblyAsync(
                     invocation,
                     (tools, cancellation) =>
@@ -26,6 +28,8 @@ internal static class OfflineDefragCommand
         };
         command.Flags.String("data-dir", "", "Required. Defragments a data directory not in use by etcd.")
             .IsRequired = true;
+        command.Flags.String("wal-dir", "", "The member's --wal-dir, whose log has its IDs").IsHidden = true;
+        ExpectFlags.AddTo(command.Flags, isHidden: true);
         return command;
     }
 }

@@ -5,6 +5,7 @@ using Netcd.Commands.Nodes;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Doctor.Survivors;
+using Netcd.Offline.Reading;
 using Netcd.Offline.Recovering;
 
 namespace Netcd.Utl.Commands;
@@ -46,6 +47,7 @@ internal static class OfflineRecoverCommand
         command.Flags.Bool(Undo, false, "Put the files from before the recovery back");
         command.Flags.String(RecoveryWork.Expect, "", "The member and the log that etcdctl recover has chosen");
         RecoveryWork.AddFlags(command);
+        ExpectFlags.AddTo(command.Flags);
         return command;
     }
 
@@ -61,9 +63,12 @@ internal static class OfflineRecoverCommand
         var flags = RecoveryWork.Repeat(
             invocation, [RecoveryWork.Lost, RecoveryWork.Gone], DataDir, WalDir, RecoveryWork.Expect,
             RecoveryWork.Bump);
-        var advice = new RecoveryAdvice($"etcdutl recover{flags}", CommandText.Plain);
         var files = await work.ReadAsync();
         var log = files.Before ?? files.Log;
+        ExpectFlags.Require(invocation, work.DataDirectory, new StoredIdentity(log.ClusterId, log.MemberId));
+        var advice = new RecoveryAdvice(
+            $"etcdutl recover{flags}{(choice is null ? CommandText.Expect(log.ClusterId, log.MemberId) : "")}",
+            CommandText.Plain);
         if (invocation.Bool(Report))
         {
             ShowLog(console, log);
@@ -82,7 +87,7 @@ internal static class OfflineRecoverCommand
             var census = await work.CheckAsync(log, choice, advice);
             ShowPlan(console, census, files, await work.TryAsync(choice));
             Consent.Require(invocation);
-            ShowStart(console, work, log.Self, (await work.RecoverAsync(choice, advice)).Others);
+            ShowStart(console, work, log, (await work.RecoverAsync(choice, advice)).Others);
         }
     }
 
@@ -107,7 +112,7 @@ internal static class OfflineRecoverCommand
 
         RecoveryWork.Refuse(DirectoryRules.Judge(await work.FindOthersAsync(before), before, files.Seen, advice));
         console.Say($"{files.Log.Self} {Done}");
-        ShowStart(console, work, before.Self, [.. before.Members.Where(one => one.Id != before.MemberId)]);
+        ShowStart(console, work, before, [.. before.Members.Where(one => one.Id != before.MemberId)]);
     }
 
     private static async Task UndoAsync(
@@ -141,8 +146,9 @@ internal static class OfflineRecoverCommand
     }
 
     private static void ShowStart(
-        ProgramConsole console, RecoveryWork work, MemberFate self, IReadOnlyList<ListedMember> others)
+        ProgramConsole console, RecoveryWork work, SurvivorLog log, IReadOnlyList<ListedMember> others)
     {
+        var self = log.Self;
         var node = NodeCommands.OfDirectory(work.DataDirectory, console);
         var hasVariables = console.Environment.Keys.Any(static name => name is "ETCDCTL_NODE" or "ETCDCTL_ENDPOINTS");
         var commands = node is null || hasVariables ? CommandText.Plain : CommandText.Plain with { Flags = ["--node"] };
@@ -152,7 +158,7 @@ internal static class OfflineRecoverCommand
             + $"Start {self} with its usual settings, without --force-new-cluster. If etcdctl recover is waiting, it "
             + "then adds the others back. Otherwise add them one at a time:",
             others.OrderBy(static one => one.IsLearner).ThenBy(static one => one.Name, StringComparer.Ordinal)
-                .Select(one => commands.Etcdctl(CommandText.MemberAdd(one)))
+                .Select(one => commands.For(log.ClusterId).Etcdctl(CommandText.MemberAdd(one)))
                 .Select(line => node?.Control.Pasted(line) ?? line));
         console.Show(node?.ToStart($"Under {node.Control.Layout}, this starts {self}:") ?? []);
     }

@@ -25,7 +25,8 @@ internal sealed class EditAnswers(Question question, ClusterSource cluster)
     /// <summary>The text for the editor. That of a secret comes only if it is asked for.</summary>
     public async Task DraftAsync()
     {
-        var key = await (await OpenAsync()).FindAsync(_key, 0, question.Cancellation)
+        var reader = await OpenAsync();
+        var key = await reader.FindAsync(_key, 0, question.Cancellation)
             ?? throw RefusalException.Missing("the key does not exist");
         var (editable, shown) = (Editable(key), new ShownValue(key, question));
         await question.SendAsync(
@@ -35,7 +36,7 @@ internal sealed class EditAnswers(Question question, ClusterSource cluster)
                 ["isSecret"] = shown.IsSecret,
                 ["content"] = shown.IsHidden ? null : editable.Text.Replace("\r\n", "\n", StringComparison.Ordinal),
             },
-            shown.IsDecrypted ? null : cluster.Command(new ShellLine("edit").Argument(_key)));
+            shown.IsDecrypted ? null : cluster.Command(new ShellLine("edit").Argument(_key), reader.ClusterId));
     }
 
     public async Task PlanAsync()

@@ -48,7 +48,7 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
         var plan = new RestoreAnswers(question, cluster);
         var (source, target) = await OpenAsync(question, cluster);
         await plan.PrepareAsync(source, target);
-        await question.SendAsync(plan.Json(), plan.Command(writes: false));
+        await question.SendAsync(plan.Json(), plan.Command(target, writes: false));
     }
 
     public static async Task WriteAsync(Question question, ClusterSource cluster)
@@ -66,7 +66,7 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
         await write();
         var answer = plan.Json();
         (answer["restored"], answer["skipped"]) = (target.Restored, target.Skipped.Count);
-        await question.SendAsync(answer, plan.Command(writes: true));
+        await question.SendAsync(answer, plan.Command(target, writes: true));
     }
 
     public static async Task<(IStoreReader Source, KeyRestorer Target)> OpenAsync(
@@ -192,8 +192,8 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
         ["plan"] = Convert.ToHexStringLower(_digest),
     };
 
-    private string? Command(bool writes) => cluster.Command(
-        Line(question, IsFromBackup ? cluster.Backup : null).Flags(writes ? ["--yes"] : []));
+    private string? Command(KeyRestorer target, bool writes) => cluster.Command(
+        Line(question, IsFromBackup ? cluster.Backup : null).Flags(writes ? ["--yes"] : []), target.ClusterId);
 
     /// <summary>Returns the command of <c>etcdctl</c> for a dry run from a backup, or else from the cluster.</summary>
     public static ShellLine Line(Question question, FileSource? backup)

@@ -33,7 +33,7 @@ internal static class RevertAnswers
         }
 
         var plan = await Reversion.PlanAsync(source, target, options, question.Cancellation);
-        await question.SendAsync(Json(question, plan, target), Command(question, cluster, plan));
+        await question.SendAsync(Json(question, plan, target), Command(question, cluster, plan, target));
     }
 
     public static async Task WriteAsync(Question question, ClusterSource cluster)
@@ -97,8 +97,9 @@ internal static class RevertAnswers
         : await source.FindAsync(question.Key(), 0, question.Cancellation) is { } key ? key.ModRevision - 1
         : throw RefusalException.Missing("the key does not exist. Name a revision, or bring it back");
 
-    private static string? Command(Question question, ClusterSource cluster, Reversion plan) =>
-        cluster.Command(Line(question, question.Has("backup") ? cluster.Backup : null, plan.Revision));
+    private static string? Command(Question question, ClusterSource cluster, Reversion plan, KeyRestorer target) =>
+        cluster.Command(
+            Line(question, question.Has("backup") ? cluster.Backup : null, plan.Revision), target.ClusterId);
 
     private static JsonObject Json(Question question, Reversion plan, KeyRestorer target)
     {

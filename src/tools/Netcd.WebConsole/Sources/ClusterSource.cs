@@ -123,7 +123,11 @@ public sealed class ClusterSource(
             Connect = static one => Task.FromResult(new EtcdClient(one with { WatchBytesMax = WatchBytesMax })),
         });
 
-    internal override string? Command(ShellLine line) => line.Text() is { } text ? commands.Etcdctl(text) : null;
+    internal override string? Command(ShellLine line) => Command(line, clusterId: "");
+
+    /// <summary>Returns a command that changes only the cluster that has answered.</summary>
+    internal string? Command(ShellLine line, string clusterId) =>
+        line.Text() is { } text ? commands.For(clusterId).Etcdctl(text) : null;
 
     internal override RefusalException? Explain(Exception problem) =>
         (problem as EtcdException ?? problem.InnerException as EtcdException) switch

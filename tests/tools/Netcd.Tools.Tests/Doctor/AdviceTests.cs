@@ -17,7 +17,7 @@ public sealed class AdviceTests
         cluster.Fail(3);
 
         Assert.Matches(
-            "member remove a3\n.* member replace a2\n.* member add m3 --peer-urls=\\S+ --learner$",
+            "member remove a3 --expect-cluster=c1\n.* member replace a2 --expect-cluster=c1\n.* member add m3 --peer-urls=\\S+ --learner --expect-cluster=c1$",
             string.Join('\n', cluster.Expect(Severity.Warning, "unreachable").Next.Select(static step => step.Command)));
     }
 
@@ -44,7 +44,7 @@ public sealed class AdviceTests
         cluster.Fail(1);
         cluster.Fail(2);
 
-        Assert.EndsWith(" recover", cluster.Expect(Severity.Critical, "no-quorum").Next[^1].Command, StringComparison.Ordinal);
+        Assert.EndsWith(" recover --expect-cluster=c1", cluster.Expect(Severity.Critical, "no-quorum").Next[^1].Command, StringComparison.Ordinal);
     }
 
     [Fact]

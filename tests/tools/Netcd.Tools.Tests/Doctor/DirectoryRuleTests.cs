@@ -105,7 +105,7 @@ public sealed class DirectoryRuleTests
     public void A_damaged_member_of_several_is_replaced_with_quoted_commands()
     {
         var next = DirectoryDoctor.Judge(Refused(ObstacleKind.DamagedLog)).Findings[0].Next;
-        Assert.Equal("etcdctl member replace a1", next[0].Command);
+        Assert.Equal("etcdctl member replace a1 --expect-cluster=c0", next[0].Command);
         Assert.Equal("etcdctl recover", next[1].Command);
         Assert.Equal("etcdutl salvage --data-dir='/var/my data' --out=salvaged.db", next[2].Command);
     }

@@ -52,7 +52,7 @@ public sealed class RecoveryRuleTests
         Assert.Contains("Start m1, m2 and m3, and nothing is lost", Judge(Stopped(Log(1), Log(2), Log(3))), StringComparison.Ordinal);
         Assert.DoesNotContain("nothing is lost", Judge(Stopped(Log(1), Log(2)).WithRunning(["a3"])), StringComparison.Ordinal);
         Assert.StartsWith("m3 lacks writes that m1", Judge(Stopped(Log(1), Log(2), Log(3, check: 8))), StringComparison.Ordinal);
-        Assert.Contains("--undo\nStart", Judge(Stopped(Log(1), Log(2), Log(3)).WithRecovered("a2")), StringComparison.Ordinal);
+        Assert.Contains("--undo --expect-cluster=c1 --expect-member=a2\nStart", Judge(Stopped(Log(1), Log(2), Log(3)).WithRecovered("a2")), StringComparison.Ordinal);
     }
 
     [Fact]

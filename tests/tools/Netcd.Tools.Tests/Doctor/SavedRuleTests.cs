@@ -40,7 +40,7 @@ public sealed class SavedRuleTests
 
         var finding = _cluster.Expect(Severity.Warning, "slow-disk", "leader-changes", "slow-writes");
 
-        Assert.Equal("etcdctl --endpoints=127.0.0.1:21379 move-leader 9e737febb6b99eee", finding.Next[0].Command);
+        Assert.Matches("^etcdctl --endpoints=127.0.0.1:21379 move-leader 9e737febb6b99eee --expect-cluster=f2c[0-9a-f]+$", finding.Next[0].Command);
     }
 
     [Theory]

@@ -9,7 +9,7 @@ public sealed class BringBackTests
     {
         await using var console = await StartAsync(allowsWrites: false);
         var plan = await console.AskAsync("restore-plan?prefix=/app/");
-        Assert.Equal((2, "etcdctl undelete /app/ --prefix"), ((int)plan["found"]!, (string?)plan["command"]));
+        Assert.Equal((2, $"etcdctl undelete /app/ --prefix {await ExpectedAsync(console)}"), ((int)plan["found"]!, (string?)plan["command"]));
         Assert.Equal(HttpStatusCode.Forbidden, (await console.SendAsync($"restore?prefix=/app/&plan={plan["plan"]}", HttpMethod.Post)).Status);
         Assert.Equal("/app/c=1", await KeysAsync(console));
     }
@@ -43,7 +43,7 @@ public sealed class BringBackTests
 
         var plan = await console.AskAsync("restore-plan?key=/app/c&backup=1");
         var result = await console.AskAsync($"restore?key=/app/c&backup=1&plan={plan["plan"]}", HttpMethod.Post);
-        Assert.Equal("etcdctl undelete /app/c --from=backup.db --yes", (string?)result["command"]);
+        Assert.Equal($"etcdctl undelete /app/c --from=backup.db --yes {await ExpectedAsync(console)}", (string?)result["command"]);
         Assert.Equal("/app/c=1", await KeysAsync(console));
     }
 
@@ -54,7 +54,7 @@ public sealed class BringBackTests
         await console.Client.Kv.PutAsync("/app/c", "2");
         await console.Client.Kv.DeleteAsync("/app/c");
         var plan = await console.AskAsync("restore-plan?key=/app/c&rev=4");
-        Assert.Equal("etcdctl undelete /app/c --rev=4", (string?)plan["command"]);
+        Assert.Equal($"etcdctl undelete /app/c --rev=4 {await ExpectedAsync(console)}", (string?)plan["command"]);
         await console.AskAsync($"restore?key=/app/c&rev=4&plan={plan["plan"]}", HttpMethod.Post);
         Assert.Equal("/app/c=1", await KeysAsync(console));
     }
@@ -91,6 +91,9 @@ public sealed class BringBackTests
         await AccountAsync("two");
         Assert.Equal(HttpStatusCode.Conflict, (await console.SendAsync($"restore?key=/registry/secrets/shop/token&plan={plan["plan"]}", HttpMethod.Post)).Status);
     }
+
+    private static async Task<string> ExpectedAsync(RunningConsole console) =>
+        $"--expect-cluster={(await console.Client.Kv.GetAsync("any")).Header.ClusterId:x}";
 
     private static async Task<RunningConsole> StartAsync(bool allowsWrites)
     {

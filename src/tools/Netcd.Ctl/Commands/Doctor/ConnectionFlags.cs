@@ -18,8 +18,7 @@ internal static class ConnectionFlags
     /// <summary>Flags from the environment are left out, and so is the password, for which the command asks.</summary>
     public static CommandText Read(Invocation invocation)
     {
-        bool IsVariable(string flag) =>
-            invocation.Console.Environment.GetValueOrDefault(InheritedFlags.Variable(flag)) is { Length: > 0 };
+        bool IsVariable(string flag) => InheritedFlags.IsInherited(invocation, flag);
         bool IsFlag(string flag) => invocation.Changed(flag) && !IsVariable(flag);
         string ValueOf(string flag) =>
             flag == GlobalFlags.User ? invocation.Text(flag).Split(':')[0] : invocation.Text(flag);

@@ -4,6 +4,7 @@ using Netcd.Client;
 using Netcd.Client.Endpoints;
 using Netcd.CommandLine;
 using Netcd.Commands.Files;
+using Netcd.Commands.Nodes;
 using Netcd.Ctl.Session;
 using Netcd.Offline.Maintenance;
 
@@ -33,6 +34,11 @@ internal static class DefragCommand
     {
         invocation.Console.WriteErrorLine(
             "Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.\n");
+        if (ExpectFlags.Read(invocation, ExpectFlags.Cluster) is not "")
+        {
+            throw Arguments.Bad($"with --data-dir, only etcdutl defrag takes --{ExpectFlags.Cluster}");
+        }
+
         return OfflineWork.RunInterruptiblyAsync(invocation, (tools, cancellation) =>
         {
             Defragmenter.Run(tools, invocation.Text("data-dir"), cancellation);

@@ -53,7 +53,10 @@ internal sealed class MemberSession(Invocation invocation, CommandSession sessio
             var node = NodeFlag.CommandsOf(invocation);
             using var guide = new ChangeGuide(invocation.Console, node);
             await using var changes = new MemberChanger(
-                await session.CheckedOptionsAsync(), session.CommandTimeout, guide);
+                await session.CheckedOptionsAsync(), session.CommandTimeout, guide)
+            {
+                ClusterId = session.ClusterId,
+            };
             try
             {
                 await body(new MemberSession(invocation, session, changes) { Node = node });

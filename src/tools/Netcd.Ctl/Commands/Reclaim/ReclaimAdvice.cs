@@ -52,9 +52,9 @@ internal sealed class ReclaimAdvice(CommandText commands, ReclaimPlan plan, stri
         ],
         ReclaimObstacleKind.FullLearner =>
         [
-            new(
-                $"Stop {Phrases.List(obstacle.Members)}, run this on the same machine, and start it again.",
-                "etcdutl defrag --data-dir=DIRECTORY"),
+            .. obstacle.Members.Select(member => new Remedy(
+                $"Stop {member}, run this on the same machine, with its --wal-dir if it has one, and start it again.",
+                $"etcdutl defrag --data-dir=DIRECTORY{CommandText.Expect(commands.ClusterId, $"{member.Id:x}")}")),
             .. obstacle.Members.Select(member => Remove($"Or remove {member}, and add it again later.", member)),
             Again,
         ],

@@ -102,7 +102,8 @@ internal sealed class ReclaimCommand(Invocation invocation, Reclaimer reclaimer,
             Console.Flush();
         }
 
-        var advice = new ReclaimAdvice(ConnectionFlags.Read(invocation), plan, Again(options));
+        var cluster = plan.Cluster.ClusterId == 0 ? "" : $"{plan.Cluster.ClusterId:x}";
+        var advice = new ReclaimAdvice(ConnectionFlags.Read(invocation).For(cluster), plan, Again(options));
         if (plan.HasSteps && !invocation.Bool(Consent.Flag) && !(report.IsText && Consent.Ask(Console)))
         {
             Print(plan, null, advice);

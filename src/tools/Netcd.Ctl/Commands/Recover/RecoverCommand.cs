@@ -47,7 +47,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
 
     private ProgramConsole Console => invocation.Console;
 
-    private RecoveryAdvice Advice => AdviceFor(invocation);
+    private RecoveryAdvice Advice => AdviceFor(invocation, search.Census.ClusterId);
 
     public static Command Create()
     {
@@ -58,7 +58,8 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             Arguments = ArgumentRule.None,
             Run = static invocation => MemberSession.RunAsync(invocation, async session =>
             {
-                var search = await SurvivorSearch.RunAsync(invocation, session.Session, AdviceFor(invocation));
+                var advice = AdviceFor(invocation, ExpectFlags.Read(invocation, ExpectFlags.Cluster));
+                var search = await SurvivorSearch.RunAsync(invocation, session.Session, advice);
                 await new RecoverCommand(invocation, session, search).RunAsync();
             }),
         };
@@ -71,14 +72,14 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     }
 
     // Without --yes, because a flag that the advice adds makes it another plan.
-    private static RecoveryAdvice AdviceFor(Invocation invocation)
+    private static RecoveryAdvice AdviceFor(Invocation invocation, string clusterId)
     {
         string[] lists =
         [
             SurvivorSearch.DataDir, SurvivorSearch.WalDir, SurvivorSearch.Survivor, RecoveryWork.Lost,
             RecoveryWork.Gone, Add,
         ];
-        var commands = ConnectionFlags.Read(invocation);
+        var commands = ConnectionFlags.Read(invocation).For(clusterId);
         var flags = RecoveryWork.Repeat(invocation, lists, RecoveryWork.Bump, NamedBackup.Flag, Restart);
         return new RecoveryAdvice(commands.Etcdctl($"recover{flags}"), commands);
     }

@@ -65,6 +65,8 @@ internal sealed class SurvivorSearch(
         RecoveryWork.Refuse(clusters switch
         {
             [_, _, ..] => new($"the endpoints and survivors are of different clusters: {string.Join(", ", clusters)}"),
+            [var only] when advice.Commands.ClusterId is { Length: > 0 } meant && meant != only => new(
+                $"this command is for cluster {meant}, but the endpoints and survivors are of cluster {only}"),
             [_] when census.IsListed || census.HasQuorum => null,
             _ => new Objection(
                 "no endpoint lists the members. etcdctl doctor says why. A member cannot list them if it is stopped, "

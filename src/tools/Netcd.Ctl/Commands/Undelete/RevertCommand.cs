@@ -195,6 +195,6 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
             .Flag($"--{BackupFlags.Revision}", isOpen ? plan.Revision : 0).Flags([$"--{Consent.Flag}"]);
 
         // It is null only for a zero byte, which no argument has.
-        return ConnectionFlags.Read(invocation).Etcdctl(line.Text()!);
+        return ConnectionFlags.Read(invocation).For(target.ClusterId).Etcdctl(line.Text()!);
     }
 }
