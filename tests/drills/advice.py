@@ -9,6 +9,7 @@ from tired_operator import Operator
 # The operator takes such a step only if the incident says that it applies, or if it changes nothing.
 CONDITIONAL = r"Only if |If |Or |Otherwise |With "
 READS_ONLY = r"\b(doctor|journalctl|endpoint|check db|ls|ss|df|lslocks)\b"
+STARTS = r"Start (.* again|.* Then nothing is lost|the members that do not run)\.$"
 PLACEHOLDER = r"(?<![\w/])(?!ETCD)[A-Z][A-Z_]{2,}\b(?!=[a-z0-9'])|(?<==)NAME(?==)"
 
 # The machines have no systemd and no Kubernetes, and the kernel's log is not theirs.
@@ -24,7 +25,8 @@ def shape_of(line):
     program, *rest = [word for word in shlex.split(line) if not re.match(r"-|\w+=", word)]
     if program not in ("etcd", "etcdctl", "etcdutl", "systemctl"):
         return program
-    has_two = rest[0] in ("member", "alarm", "endpoint", "snapshot", "backup", "certs", "check", "downgrade")
+    has_two = rest[0] in ("member", "alarm", "endpoint", "snapshot", "backup", "certs", "check", "downgrade",
+                          "node")
     return " ".join([program, *rest[:1 + has_two]])
 
 
@@ -53,6 +55,8 @@ class Follower:
                 if line:
                     self.paste(text, line)
                     self.note("ran", shape_of(line))
+                elif re.match(STARTS, text):
+                    self.start(text)
                 self.act(checkup.after, text)
 
     def is_taken(self, text, line):
@@ -72,6 +76,11 @@ class Follower:
             if re.search(pattern, text):
                 action()
 
+    def start(self, text):
+        for one in self.operator.named(text) or [one for one in self.checkup.machines if not one.runs]:
+            one.stop()
+            one.start()
+
     def paste(self, text, line):
         checkup, named = self.checkup, self.operator.named(text)
         if lacking := self.lacks(line):
@@ -79,11 +88,7 @@ class Follower:
         machine = checkup.machine if "etcdctl " in line else next(iter(named), checkup.machine)
         fills = {"DIR": (machine or checkup.machines[0]).data} | checkup.fills
         line = re.sub(PLACEHOLDER, lambda word: str(fills[word[0]]), line)
-        if line == "systemctl restart --no-block etcd":
-            for one in named or [one for one in checkup.machines if not one.runs]:
-                one.stop()
-                one.start()
-        elif shape_of(line) in ("etcdctl member replace", "etcdctl member add", "etcdctl recover"):
+        if shape_of(line) in ("etcdctl member replace", "etcdctl member add", "etcdctl recover"):
             if failure := self.operator.follow(line):
                 raise Fault(f"{line} has failed: {failure[-400:]}")
         elif shape_of(line) == "etcdutl salvage":

@@ -12,7 +12,7 @@ KUBELET_CONFIGURATION = "/etc/kubernetes/kubelet.conf"
 PATIENT = "etcdctl --command-timeout=60s --dial-timeout=30s"
 CTL = f"{PATIENT} --node"
 EXEC = "kubectl -n kube-system exec etcd-cp1 --"
-TO_COPY = re.compile(r"(?m)^  +(?:\$ )?((?:if|test|tail|etcdctl|etcdutl|--name)\b.*)")
+TO_COPY = re.compile(r"(?m)^  +(?:\$ )?((?:tail|etcdctl|etcdutl|--name)\b.*)")
 
 
 def expect(pattern, text):
@@ -73,10 +73,15 @@ class Campaign:
                  f"{json.dumps(patch)}\nEND")
 
     def restore_steps(self):
-        """Restores last.db beside the member, and returns the printed commands: stop, swap, start and log."""
+        """Restores last.db beside the member, and returns the printed commands: stop, place and log."""
         restore = "etcdutl restore --from=last.db --data-dir=restored"
         flags = TO_COPY.findall(self.run(f"{restore}; rm -r restored"))[0]
         return TO_COPY.findall(self.run(f"{restore} {flags}"))
+
+    def start_as_doctor_says(self):
+        *_, start = TO_COPY.findall(expect("Nothing listens", self.machine.attempt(f"{PATIENT} doctor")[1]))
+        self.run(expect("^etcdutl node start ", start))
+        self.await_program(is_netcd=True)
 
     def prepare(self):
         """Go etcd: doctor, snapshot, health and alarms"""
@@ -118,20 +123,18 @@ class Campaign:
     def follow_doctor(self):
         """The member is stopped and started with the commands of doctor"""
         self.run(f"{CTL} snapshot save last.db")
-        self.run(self.restore_steps()[0] + " && rm -r restored")
+        stop, _, log = self.restore_steps()
+        self.run(f"{stop} && rm -r restored")
         expect("HEALTHY|WARNING", self.machine.attempt("etcdutl doctor --data-dir=/var/lib/etcd")[1])
-        *_, start, log = TO_COPY.findall(expect("Nothing listens", self.machine.attempt(f"{PATIENT} doctor")[1]))
-        self.run(start)
-        self.await_program(is_netcd=True)
+        self.start_as_doctor_says()
         expect('"msg"', self.run(log))
 
     def stop_after_a_crash(self):
         """The member is stopped while the kubelet starts it again, and stays stopped"""
-        stop, _, start, _ = self.restore_steps()
+        stop, _, _ = self.restore_steps()
         self.run("rm -r restored; pkill -KILL -x etcd; until pgrep -f '^[^ ]*runc .* create '; do sleep 0.1; done\n"
                  f"{stop}\nfor _ in $(seq 45); do if pgrep -x etcd; then exit 1; fi; sleep 1; done", 300)
-        self.run(start)
-        self.await_program(is_netcd=True)
+        self.start_as_doctor_says()
 
     def restore(self):
         """A snapshot is restored with the commands of etcdutl restore, while the kubelet reaches no API server"""

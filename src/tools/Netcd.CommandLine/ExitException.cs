@@ -3,7 +3,7 @@ namespace Netcd.CommandLine;
 /// <summary>
 /// Ends the program with an exit code. If there is a message, <c>Error: message</c> is printed first.
 /// </summary>
-public sealed class ExitException : Exception
+public class ExitException : Exception
 {
     public ExitException(int code, string message)
         : base(message)

@@ -51,7 +51,7 @@ internal static class CtlHelp
                 ("k8s restore", "See what a namespace lacks compared with a backup; --yes writes it",
                     "etcdctl k8s restore -n logging --from=backups")))
         {
-            Options = [NodeFlag.Help, ClusterCheck.Help],
+            Options = [NodeFlag.Help, TargetCheck.Help],
         };
     }
 }

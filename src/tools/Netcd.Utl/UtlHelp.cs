@@ -41,6 +41,18 @@ internal static class UtlHelp
                 ("restore", "Write a new data directory from the newest moment; --to-time selects another",
                     "etcdutl restore --from=backups --data-dir=restored"),
             ]),
+            new HelpGroup("On a member's machine",
+            [
+                ("node stop", "See how the member would be stopped", "etcdutl node stop --dry-run"),
+                ("node start", "See how it would be started", "etcdutl node start --dry-run"),
+                ("node join", "See how m1 would make room for its successor; etcdctl member replace prints the flags",
+                    "etcdutl node join --dry-run --expect-cluster=cdf818194e3a8c32 --peer-urls=http://localhost:2380 "
+                    + "--new-member=1a2b --name=m1 --initial-cluster=m1=http://localhost:2380"),
+                ("node restore", "See how the member would get the result of a restore",
+                    "etcdutl node restore --from=restored --dry-run"),
+                ("node check", "Fail unless these are a stopped member's files of that cluster",
+                    $"etcdutl node check --data-dir={Data} --expect-cluster=cdf818194e3a8c32"),
+            ]),
             shared.Keys(("get", "Read a key from a backup", "etcdutl get /app/config --from=backups")),
             shared.Objects());
     }

@@ -6,6 +6,7 @@ using Netcd.Commands.Keys;
 using Netcd.Commands.Objects;
 using Netcd.Commands.Serving;
 using Netcd.Utl.Commands;
+using Netcd.Utl.Commands.Nodes;
 using Netcd.Utl.Commands.Setup;
 using Netcd.Utl.Output;
 
@@ -40,6 +41,7 @@ internal static class UtlProgram
             HashKvCommand.Create(),
             InitCommand.Create(),
             MigrateCommand.Create(),
+            NodeCommand.Create(),
             OfflineRecoverCommand.Create(),
             RestoreCommand.Create(),
             SalvageCommand.Create(),

@@ -87,6 +87,7 @@ public sealed partial class HelpExampleTests : IAsyncLifetime
         }
 
         await TryLostQuorumAsync();
+        await TryNodeAsync();
         Assert.True(_failures.Count == 0, string.Join('\n', _failures));
         Assert.Empty(_examples.Values.SelectMany(lines => lines));
     }
@@ -130,10 +131,26 @@ public sealed partial class HelpExampleTests : IAsyncLifetime
         await ExpectAsync("etcdutl wal dump", "port=443");
     }
 
+    // A member with the default settings has the cluster ID of the examples.
+    private async Task TryNodeAsync()
+    {
+        await ShellAsync("""
+            rm -r /var/lib/etcd restored; mount -t tmpfs tmpfs /run; mkdir -p /run/systemd/system stand-ins
+            printf '[Service]\nExecStart=etcd --data-dir=/var/lib/etcd\n' > /run/systemd/system/etcd.service
+            ln -s /bin/false stand-ins/systemctl; PATH=$PWD/stand-ins:$PATH
+            for folder in /var/lib/etcd restored; do etcdutl snapshot restore snapshot.db --data-dir=$folder 2> /dev/null; done
+            """);
+        await ExpectAsync("etcdutl node stop", "systemctl stop etcd");
+        await ExpectAsync("etcdutl node start", "systemctl restart");
+        await ExpectAsync("etcdutl node join", "member.old");
+        await ExpectAsync("etcdutl node restore", "member.new");
+        await ExpectAsync("etcdutl node check", @"\A\s*\z");
+    }
+
     private async Task ReadHelpAsync(string tool, string description)
     {
         var groups = Group().Matches(await ShellAsync($"{tool} --help"));
-        Assert.Equal(4, groups.Count);
+        Assert.Equal(tool == "etcdutl" ? 5 : 4, groups.Count);
         foreach (var command in groups.SelectMany(group => group.Groups["command"].Captures).Select(name => $"{tool} {name}"))
         {
             var page = await ShellAsync($"{command} --help");

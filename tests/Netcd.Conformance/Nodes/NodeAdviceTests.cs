@@ -1,14 +1,12 @@
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Netcd.Conformance.Kubernetes;
 using Netcd.TestKit;
+using static Netcd.Conformance.Nodes.PrintedSteps;
 
 namespace Netcd.Conformance.Nodes;
 
 /// <summary>The commands that are printed for a layout run verbatim, under stand-ins for the kubelet and systemd.</summary>
-public sealed partial class NodeAdviceTests
+public sealed class NodeAdviceTests
 {
-    private const string Restore = "etcdutl restore --from=saved.db --data-dir=restored";
+    private const string Save = "etcdctl --node snapshot save saved.db; etcdctl --node put state later";
 
     [Theory]
     [InlineData("static pod")]
@@ -19,59 +17,50 @@ public sealed partial class NodeAdviceTests
     [InlineData("init")]
     public async Task A_restore_says_how_to_run_the_member_on_its_result(string layout)
     {
-        await using var host = await NodeHost.CreateAsync();
-        await host.OkAsync("id etcd || useradd --system --user-group etcd");
-        await NodeLayouts.SuperviseAsync(host, layout, await NodeLayouts.InstallAsync(host, layout));
-        await host.UntilAsync("etcdctl --node put state saved");
-        await host.OkAsync("etcdctl --node snapshot save saved.db; etcdctl --node put state later");
-        var flags = Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
+        await using var host = await StartAsync(layout);
+        var steps = await RestoreAsync(host);
 
-        // The operator begins with the start, skips the first step, and pastes the second one twice.
-        var steps = StepsOf(await host.OkAsync($"{Restore} {flags}"));
-        Assert.Equal("The restored data is not in place.\n", (await host.RunAsync(steps[2].Command)).Output);
-        await host.OkAsync(steps[1].Command);
-        Assert.NotEqual(0, (await host.RunAsync(steps[1].Command)).ExitCode);
-        await host.OkAsync($"{steps[0].Command}\n{steps[2].Command}");
+        // The operator looks at the plan, skips the first step, and pastes the second one twice.
+        Assert.Contains("Nothing was changed.", await host.OkAsync($"{steps[1].Command} --dry-run"), StringComparison.Ordinal);
+        Assert.Equal("state\nlater\n", await host.OkAsync("etcdctl --node get state"));
+        await host.OkAsync($"{steps[1].Command}\n{steps[1].Command}");
 
-        await host.UntilAsync("etcdctl --node get state");
-        Assert.Equal("state\nsaved\n", await host.OkAsync("etcdctl --node get state"));
-        Assert.Contains("\"msg\"", await host.OkAsync(steps[3].Command), StringComparison.Ordinal);
-        Assert.Equal("state\nlater\n", await host.OkAsync("mkdir old; mv $(find /var/lib -name member.old) old/member; etcdutl get --from=old state"));
+        await AssertRestoredAsync(host);
+        Assert.Contains("\"msg\"", await host.OkAsync(steps[2].Command), StringComparison.Ordinal);
+        Assert.StartsWith("Error: this command is for a member of cluster ", (await host.RunAsync(steps[0].Command)).Error, StringComparison.Ordinal);
     }
 
+    // The restored directory is on another file system than the member's, unless it is in /var/lib.
     [Theory]
-    [InlineData("member.new")]
-    [InlineData("member.old")]
-    public async Task After_an_interrupted_restore_the_member_does_not_start_until_it_is_repeated(string lastMoved)
+    [InlineData("", "systemctl")]
+    [InlineData("", "cp")]
+    [InlineData("", "chown")]
+    [InlineData("cd /var/lib; cp ~/saved.db .; ", "chown")]
+    public async Task An_interrupted_restore_goes_on_when_it_is_repeated(string folder, string killer)
     {
-        await using var host = await NodeHost.CreateAsync();
-        await NodeLayouts.SuperviseAsync(host, "static pod", await NodeLayouts.InstallAsync(host, "static pod"));
-        await host.UntilAsync("etcdctl --node put state saved");
-        await host.OkAsync("etcdctl --node snapshot save saved.db; etcdctl --node put state later");
-        var flags = Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
-        var steps = StepsOf(await host.OkAsync($"{Restore} {flags}"));
+        await using var host = await StartAsync("static pod");
+        await host.OkAsync($"{folder}true");
+        var steps = await RestoreAsync(host, prefix: folder);
+        await host.WriteAsync($"killers/{killer}", "#!/bin/sh\nkill -KILL $PPID");
 
-        var killed = await host.RunAsync($$"""mv() { command mv "$@"; [[ $* != */{{lastMoved}} ]] || exit 137; }; {{steps[1].Command}}""");
+        Assert.Equal(137, (await host.RunAsync($"chmod +x killers/*; PATH=$PWD/killers:$PATH {steps[1].Command} || exit $?")).ExitCode);
 
-        Assert.Equal(137, killed.ExitCode);
-        Assert.Equal("The restored data is not in place.\n", (await host.RunAsync(steps[2].Command)).Output);
-        steps = StepsOf(await host.OkAsync($"rm -r /var/lib/etcd/member.new restored; {Restore} {flags}"));
-        await host.OkAsync($"{steps[1].Command}\n{steps[2].Command}");
-        await host.UntilAsync("etcdctl --node get state");
-        Assert.Equal("state\nsaved\n", await host.OkAsync("etcdctl --node get state"));
-        Assert.Equal("state\nlater\n", await host.OkAsync("mkdir old; mv /var/lib/etcd/member.old old/member; etcdutl get --from=old state"));
+        if (killer == "chown")
+        {
+            Assert.Contains("was interrupted", (await host.RunAsync("etcdutl node start")).Error, StringComparison.Ordinal);
+        }
+
+        await host.OkAsync(steps[1].Command);
+        await AssertRestoredAsync(host);
     }
 
     [Fact]
     public async Task A_restore_to_another_name_of_the_data_directory_stays_in_place()
     {
-        await using var host = await NodeHost.CreateAsync();
-        await NodeLayouts.SuperviseAsync(host, "Kubespray", await NodeLayouts.InstallAsync(host, "Kubespray"));
-        await host.UntilAsync("etcdctl --node put state saved");
-        await host.OkAsync("etcdctl --node snapshot save saved.db; systemctl stop etcd; mv /var/lib/etcd old; ln -s $PWD/restored /var/lib/etcd");
-        var flags = Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
+        await using var host = await StartAsync("Kubespray");
+        await host.OkAsync("systemctl stop etcd; mv /var/lib/etcd old; ln -s $PWD/restored /var/lib/etcd");
 
-        await host.OkAsync(string.Join('\n', StepsOf(await host.OkAsync($"{Restore} {flags}")).Take(3).Select(static step => step.Command)));
+        await host.OkAsync((await RestoreAsync(host))[0].Command);
 
         await host.UntilAsync("etcdctl --node get state");
         Assert.Equal("state\nsaved\n", await host.OkAsync("etcdctl --node get state"));
@@ -88,8 +77,20 @@ public sealed partial class NodeAdviceTests
         var start = StepsOf(await host.OkAsync($"{InPlace} {flags}"))[^2].Command;
         await host.OkAsync($"mv {NodeLayouts.Manifest} .; sed s/%H/cp1/ {Fixtures.RepositoryRoot}/packaging/debian/server/etcd.service > /etc/systemd/system/etcd.service");
 
-        Assert.Equal("Put its manifest back into /etc/kubernetes/manifests.\n", (await host.RunAsync(start)).Output);
+        Assert.StartsWith("Error: found no member of ", (await host.RunAsync(start)).Error, StringComparison.Ordinal);
         Assert.Empty(StepsOf(await host.OkAsync($"{InPlace} {flags}")));
+    }
+
+    [Fact]
+    public async Task Data_that_was_restored_for_another_member_is_not_put_in_place()
+    {
+        await using var host = await StartAsync("Kubespray");
+
+        var refused = await host.RunAsync("etcdutl restore --from=saved.db --data-dir=restored --initial-cluster=default=http://localhost:2382 "
+            + "--initial-advertise-peer-urls=http://localhost:2382 > /dev/null 2>&1; etcdutl node restore --from=restored");
+
+        Assert.Contains("at http://localhost:2382, and not for the member cp1", refused.Error, StringComparison.Ordinal);
+        Assert.Equal("state\nlater\n", await host.OkAsync("etcdctl --node get state"));
     }
 
     [Fact]
@@ -97,21 +98,21 @@ public sealed partial class NodeAdviceTests
     {
         await using var host = await NodeHost.CreateAsync();
         await NodeLayouts.InstallAsync(host, "static pod");
-        var stop = await StopOfPodAsync(host);
+        var stop = (await RestoreAsync(host, "kube.snap"))[0].Command;
         await host.WriteAsync("pod", """
             exec -a etcd bash -c "touch runs-$1; trap 'trap : TERM; sleep 6; rm runs-$1; exit' TERM; while :; do sleep 0.1; done" \
-              --listen-peer-urls=https://0.0.0.0:$2
+              --listen-peer-urls=https://127.0.0.1:$2 --data-dir=/var/lib/etcd
             """);
         await host.WriteAsync("late", $"while test -e {NodeLayouts.Manifest}; do sleep 0.1; done; sleep $1; bash pod $2 2380 &");
+        await host.WriteAsync("bin/systemctl", "#!/bin/sh\ntest \"$*\" = 'try-restart kubelet' && kill $kubelet");
 
         // The runtime is about to start one container, and the kubelet is about to ask for another.
         var running = await host.OkAsync($$"""
             unshare --net bash pod in-another-network 2380 > /dev/null 2>&1 &
             bash pod on-another-port 23800 > /dev/null 2>&1 &
             bash late 0.5 of-the-runtime > /dev/null 2>&1 &
-            bash late 20 of-the-kubelet > /dev/null 2>&1 & kubelet=$!
-            systemctl() { test "$*" = 'try-restart kubelet' && kill $kubelet; }
-            {{stop}}
+            bash late 20 of-the-kubelet > /dev/null 2>&1 & export kubelet=$!
+            chmod +x bin/systemctl; {{stop}} > /dev/null
             wait $kubelet || true; sleep 1; echo runs-*
             """);
 
@@ -123,11 +124,10 @@ public sealed partial class NodeAdviceTests
     [InlineData("STOP", false)]
     public async Task The_stop_ends_a_member_that_the_kubelet_leaves_running(string signal, bool isClean)
     {
-        await using var host = await NodeHost.CreateAsync();
-        await NodeLayouts.StartAsync(host, await NodeLayouts.InstallAsync(host, "static pod"));
-        await host.WriteAsync("stop", $"systemctl() {{ true; }}; {await StopOfPodAsync(host)}");
+        await using var host = await StartByHandAsync("static pod");
+        var stop = (await RestoreAsync(host, "kube.snap"))[0].Command;
 
-        await host.OkAsync($"etcdctl --node put state saved; pkill -{signal} -x etcd; sh stop");
+        await host.OkAsync($"etcdctl --node put state saved; pkill -{signal} -x etcd; {stop}");
 
         Assert.Equal("", await host.OkAsync("ss -Hltn"));
         Assert.Equal(isClean, (await host.RunAsync("grep -q 'closed etcd server' member.log")).ExitCode == 0);
@@ -135,132 +135,76 @@ public sealed partial class NodeAdviceTests
     }
 
     [Theory]
-    [InlineData("systemctl")]
-    [InlineData("ss")]
-    [InlineData("pkill")]
-    public async Task Without_a_tool_no_file_of_a_running_pod_is_moved(string tool)
+    [InlineData("exit 1", "systemctl stop etcd has failed")]
+    [InlineData("sleep 60", "step 1 has not ended within")]
+    [InlineData("true", "step 2 has not ended within")]
+    public async Task No_file_is_moved_unless_the_member_has_stopped(string systemctl, string error)
     {
-        await using var host = await NodeHost.CreateAsync();
-        await NodeLayouts.StartAsync(host, await NodeLayouts.InstallAsync(host, "static pod"));
-        var flags = Assert.Single(StepsOf(await host.OkAsync($"etcdctl --node snapshot save saved.db; {Restore}; rm -r restored"))).Command;
-        var swap = StepsOf(await host.OkAsync($"{Restore} {flags}"))[1].Command;
+        await using var host = await StartByHandAsync("Kubespray", systemctl);
+        var place = (await RestoreAsync(host, "kube.snap"))[1].Command;
 
-        Assert.Equal(127, (await host.RunAsync($"systemctl() {{ true; }}; {tool}() {{ return 127; }}; {swap}")).ExitCode);
-        Assert.Equal("member\n", await host.OkAsync("ls /var/lib/etcd"));
+        Assert.Contains(error, (await host.RunAsync($"{place} --wait-timeout=3s")).Error, StringComparison.Ordinal);
+        Assert.Equal("member\n", await host.OkAsync("etcdctl --node put a b > /dev/null; ls /var/lib/etcd"));
     }
 
     [Theory]
-    [InlineData("kubeadm")]
-    [InlineData("Kubespray")]
-    public async Task A_failed_member_is_started_again_and_then_replaced(string layout)
+    [InlineData("", "--data-dir=elsewhere")]
+    [InlineData("unshare --mount sh -c 'mount -t tmpfs tmpfs /var/lib/etcd; exec \"$@\"' sh", "")]
+    public async Task A_process_with_other_files_at_the_port_gets_no_command_and_no_signal(string wrapper, string flag)
     {
-        await using var cluster = await NodeCluster.StartAsync(layout);
-        var (first, third) = (cluster["cp1"], cluster["cp3"]);
-        var stop = layout == "kubeadm" ? "mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml.stopped" : "systemctl stop etcd";
-        await third.OkAsync($"{stop}; while pgrep -x etcd; do sleep 0.2; done");
-        await first.UntilAsync("etcdctl --node get kept");
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.StartAsync(host, $"{wrapper} {await NodeLayouts.InstallAsync(host, "static pod")} {flag}");
 
-        // Flags that are given by hand lead to the same commands.
-        const string Files = "/etc/kubernetes/pki/etcd";
-        var next = await NextAsync(first, "etcdctl doctor");
-        var byHand = await NextAsync(first, $"etcdctl --endpoints=https://192.0.2.1:2379 --cacert={Files}/ca.crt --cert={Files}/peer.crt --key={Files}/peer.key doctor");
-        Assert.Equal(next[..3], byHand[..3]);
-        Assert.Contains("\"msg\"", await third.OkAsync(next[0]), StringComparison.Ordinal);
-        Assert.Contains("This starts it:", (await third.RunAsync($"rm /var/lib/etcd/member/wal/*; {next[2]}")).Output, StringComparison.Ordinal);
-        await third.OkAsync(next[1]);
-        await third.UntilAsync($"{next[0]} | grep fatal");
-
-        var join = StepsOf(await FollowAsync(cluster, $"{next[3]} --yes"))[0].Command;
-
-        // Either sign is enough: the note of the first run, or a log of the new member, who may have joined by itself.
-        const string Done = "This has been done. Do not empty cp3 again.\n";
-        Assert.Equal(Done, (await third.RunAsync($"head() {{ true; }}; {join}")).Output);
-        Assert.Equal(Done, (await third.RunAsync($"rm /var/lib/etcd-joined-*; {join}")).Output);
-        Assert.Equal("kept\nyes\n", await third.OkAsync("test -e /var/lib/etcd/member.old/snap/db; etcdctl --node get kept"));
+        Assert.Empty(StepsOf(await host.OkAsync("etcdutl restore --from=kube.snap --data-dir=restored")));
+        Assert.Contains("with other files or settings", (await host.RunAsync("etcdutl node stop")).Error, StringComparison.Ordinal);
+        await host.OkAsync($"test -e {NodeLayouts.Manifest}; etcdctl --node put a b");
     }
 
     [Fact]
-    public async Task A_lost_quorum_is_recovered_under_kubeadm()
+    public async Task A_member_without_data_is_not_started_as_a_founder()
     {
-        await using var cluster = await NodeCluster.StartAsync("kubeadm");
-        foreach (var name in new[] { "cp2", "cp3" })
-        {
-            await cluster[name].OkAsync(
-                "mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml.stopped; while pgrep -x etcd; do sleep 0.2; done");
-        }
+        await using var host = await StartAsync("static pod");
 
-        // An editor's copy would keep the member running.
-        await cluster["cp1"].OkAsync("cd /etc/kubernetes/manifests; cp etcd.yaml etcd.yaml~");
-        var printed = await FollowAsync(cluster, "etcdctl --node recover --yes");
+        var refused = await host.RunAsync("etcdutl node stop; rm -r /var/lib/etcd/member; etcdutl node start");
 
-        Assert.Contains("Recovered /var/lib/etcd", printed, StringComparison.Ordinal);
-        Assert.Equal("etcd.yaml\n", await cluster["cp1"].OkAsync("ls /etc/kubernetes/manifests"));
-        Assert.Equal("kept\nyes\n", await cluster["cp3"].OkAsync("etcdctl --node get kept"));
+        Assert.Contains("founding an empty cluster", refused.Error, StringComparison.Ordinal);
+        Assert.Equal("", await host.OkAsync("ls /etc/kubernetes/manifests"));
     }
 
     [Fact]
     public async Task After_sudo_the_commands_have_sudo()
     {
-        await using var host = await NodeHost.CreateAsync();
-        await NodeLayouts.SuperviseAsync(host, "static pod", await NodeLayouts.InstallAsync(host, "static pod"));
+        await using var host = await StartAsync("static pod");
         await host.WriteAsync("bin/sudo", "#!/bin/sh\nSUDO_COMMAND=\"$*\" exec \"$@\"");
-        await host.UntilAsync("chmod +x bin/sudo; etcdctl --node snapshot save saved.db");
-        var flags = Assert.Single(StepsOf(await host.OkAsync($"{Restore}; rm -r restored"))).Command;
 
-        foreach (var (_, command) in StepsOf(await host.OkAsync($"sudo {Restore} {flags}")))
+        foreach (var (_, command) in await RestoreAsync(host, prefix: "chmod +x bin/sudo; sudo "))
         {
-            Assert.StartsWith("sudo sh -c ", command, StringComparison.Ordinal);
+            Assert.StartsWith("sudo ", command, StringComparison.Ordinal);
             await host.OkAsync(command);
         }
 
-        await host.UntilAsync("etcdctl --node get state && test -e /var/lib/etcd/member.old");
+        await AssertRestoredAsync(host);
     }
 
-    private static List<(string Text, string Command)> StepsOf(string printed) =>
-        [.. Step().Matches(printed).Select(static one => (one.Groups[1].Value.ReplaceLineEndings(" "), one.Groups[2].Value))];
-
-    private static async Task<string> StopOfPodAsync(NodeHost host)
+    private static async Task AssertRestoredAsync(NodeHost host)
     {
-        const string FromFile = "etcdutl restore --from=kube.snap --data-dir=new";
-        var flags = Assert.Single(StepsOf(await host.OkAsync($"{FromFile}; rm -r new"))).Command;
-        return StepsOf(await host.OkAsync($"{FromFile} {flags}"))[0].Command;
+        await host.UntilAsync("etcdctl --node get state");
+        Assert.Equal("state\nsaved\n", await host.OkAsync("etcdctl --node get state"));
+        Assert.Equal("state\nlater\n", await host.OkAsync("mkdir old; mv $(find /var/lib -name 'member.old*') old/member; etcdutl get --from=old state"));
     }
 
-    private static async Task<string[]> NextAsync(NodeHost host, string doctor)
+    private static Task<NodeHost> StartAsync(string layout) => NodeHost.CreateAsync(async host =>
     {
-        var findings = JsonNode.Parse((await host.RunAsync($"{doctor} --sample=1s -w json")).Output)!["findings"]!.AsArray();
-        return [.. findings.Single(static one => $"{one!["rule"]}" == "unreachable")!["next"]!.AsArray().Select(static one => $"{one!["command"]}")];
-    }
+        await host.OkAsync("id etcd || useradd --system --user-group etcd");
+        await NodeLayouts.SuperviseAsync(host, layout, await NodeLayouts.InstallAsync(host, layout));
+        await host.UntilAsync("etcdctl --node put state saved");
+        await host.OkAsync(Save);
+    });
 
-    // Each command runs on the machine that was named last. One that moves data is first pasted on a wrong machine.
-    private static async Task<string> FollowAsync(NodeCluster cluster, string line)
+    private static Task<NodeHost> StartByHandAsync(string layout, string systemctl = "true") => NodeHost.CreateAsync(async host =>
     {
-        var (first, done, machine, printed) = (cluster["cp1"], 0, "cp1", "");
-        await first.OkAsync($"(set +e; {line}; echo \"exit $?\") > guide.log 2>&1 &");
-        await ControlPlane.UntilAsync($"{line} has not ended", async () =>
-        {
-            printed = await File.ReadAllTextAsync(Path.Combine(first.Folder, "guide.log"));
-            foreach (var (text, command) in StepsOf(printed).Skip(done))
-            {
-                done++;
-                machine = Machine().Matches(text).LastOrDefault()?.Groups[1].Value ?? machine;
-                if (command.Contains("member.old", StringComparison.Ordinal))
-                {
-                    Assert.StartsWith($"This is not the machine of {machine},", (await first.RunAsync(command)).Output, StringComparison.Ordinal);
-                }
-
-                await cluster[machine].OkAsync(command);
-            }
-
-            return printed.Contains("\nexit ", StringComparison.Ordinal);
-        });
-        Assert.True(printed.EndsWith("\nexit 0\n", StringComparison.Ordinal), printed);
-        return printed;
-    }
-
-    [GeneratedRegex(@"^((?:\S.*\n)+)  ((?:if|test|systemctl|journalctl|tail|sudo|--name)\b.*)\n", RegexOptions.Multiline, 1000)]
-    private static partial Regex Step();
-
-    [GeneratedRegex(@"(?:machine of|restarts of|Stop|This starts) (cp\d)", RegexOptions.None, 1000)]
-    private static partial Regex Machine();
+        await NodeLayouts.StartAsync(host, await NodeLayouts.InstallAsync(host, layout));
+        await host.WriteAsync("bin/systemctl", $"#!/bin/sh\n{systemctl}");
+        await host.OkAsync("chmod +x bin/systemctl");
+    });
 }

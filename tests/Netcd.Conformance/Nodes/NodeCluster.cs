@@ -3,10 +3,22 @@ using Netcd.TestKit;
 
 namespace Netcd.Conformance.Nodes;
 
-/// <summary>Three machines of kubeadm or Kubespray in one network, with the members cp1 to cp3.</summary>
+/// <summary>
+/// Three machines of kubeadm or Kubespray in one network, with the members cp1 to cp3. Each also runs a member of a
+/// second cluster, for events, with the same name and certificates.
+/// </summary>
 internal sealed class NodeCluster : IAsyncDisposable
 {
     private readonly List<NodeHost> _hosts = [];
+    private string[] _before = [];
+
+    public IReadOnlyList<NodeHost> Hosts => _hosts;
+
+    /// <summary>The settings of the main cluster's member on each machine.</summary>
+    public string MainFile { get; private set; } = "";
+
+    /// <summary>The settings of the second cluster's member on each machine.</summary>
+    public string EventsFile { get; private set; } = "";
 
     public NodeHost this[string name] => _hosts[name[^1] - '1'];
 
@@ -33,15 +45,26 @@ internal sealed class NodeCluster : IAsyncDisposable
         }
     }
 
-    private static string Settings(string layout, int number)
+    /// <summary>Checks that the second cluster has its files, its processes and its keys.</summary>
+    public async Task AssertEventsUntouchedAsync() => Assert.Equal(_before, await DescribeEventsAsync());
+
+    private static string Settings(string layout, int number, string name)
     {
         var founders = string.Join(',', Enumerable.Range(1, 3).Select(one => $"cp{one}=https://192.0.2.{one}:2380"));
-        var manifest = $"sed 's#--initial-cluster=.*#--initial-cluster={founders}#; s/NODE_ADDRESS/192.0.2.{number}/; s/NODE_NAME/cp{number}/' "
+        var own = name == "etcd" ? "" : $"; s/:2379/:2383/g; s/:2380/:2382/g; s/:2381/:2384/; s#/var/lib/etcd#&-events#; s/^  name: etcd$/&-events/";
+        var manifest = $"sed 's#--initial-cluster=.*#--initial-cluster={founders}#; s/NODE_ADDRESS/192.0.2.{number}/; s/NODE_NAME/cp{number}/{own}' "
             + $"{Fixtures.RepositoryRoot}/packaging/kubernetes/static-pod.yaml";
         return layout == "kubeadm"
-            ? $"{manifest} > {NodeLayouts.Manifest}"
-            : $"{manifest} | sed -n 's#listen-peer-urls=.*#listen-peer-urls=https://0.0.0.0:2380#; s/^    - --//p' | sed -E ':a; s/^([^=]*)-/\\1_/; ta; s/^[^=]*/ETCD_\\U&/' > /etc/etcd.env";
+            ? $"{manifest} > /etc/kubernetes/manifests/{name}.yaml"
+            : $"{manifest} | sed -n 's#listen-peer-urls=https://[0-9.]*#listen-peer-urls=https://0.0.0.0#; s/^    - --//p' | sed -E ':a; s/^([^=]*)-/\\1_/; ta; s/^[^=]*/ETCD_\\U&/' > /etc/{name}.env";
     }
+
+    private Task<string[]> DescribeEventsAsync() => Task.WhenAll(_hosts.Select(host => host.OkAsync($"""
+        cat etcd-events.pid {EventsFile}; kill -0 $(cat etcd-events.pid)
+        stat -c '%n %i %U' {EventsFile} /var/lib/etcd-events/* /var/lib/etcd-events/member/snap/db
+        etcdctl --node={EventsFile} --command-timeout=30s get --prefix '' -w fields | grep -v RaftTerm
+        etcdctl --node={EventsFile} --command-timeout=30s member list
+        """)));
 
     private async Task FoundAsync(string layout)
     {
@@ -69,11 +92,24 @@ internal sealed class NodeCluster : IAsyncDisposable
                 cd {first.Folder}/cluster/cp{number}
                 cp client-ca.crt /etc/kubernetes/pki/etcd/ca.crt
                 for name in server.crt server.key peer.crt peer.key; do cp server.pem /etc/kubernetes/pki/etcd/$name; done
-                {Settings(layout, number)}
                 """);
-            await NodeLayouts.SuperviseAsync(host, layout, layout == "kubeadm" ? NodeLayouts.PodCommand : "set -a; . /etc/etcd.env; etcd");
+            foreach (var name in new[] { "etcd", "etcd-events" })
+            {
+                await host.OkAsync(Settings(layout, number, name));
+                await (layout == "kubeadm" ? Task.CompletedTask : NodeLayouts.WriteUnitAsync(host, name));
+                await NodeLayouts.SuperviseAsync(
+                    host, layout, layout == "kubeadm" ? NodeLayouts.PodCommand.Replace("etcd.yaml", $"{name}.yaml", StringComparison.Ordinal) : $"set -a; . /etc/{name}.env; etcd", name);
+            }
         }
 
-        await first.UntilAsync("etcdctl --node endpoint health --cluster && etcdctl --node put kept yes");
+        (MainFile, EventsFile) = layout == "kubeadm"
+            ? (NodeLayouts.Manifest, "/etc/kubernetes/manifests/etcd-events.yaml")
+            : ("/etc/etcd.env", "/etc/etcd-events.env");
+        foreach (var file in new[] { MainFile, EventsFile })
+        {
+            await first.UntilAsync($"etcdctl --node={file} endpoint health --cluster && etcdctl --node={file} put kept yes");
+        }
+
+        _before = await DescribeEventsAsync();
     }
 }

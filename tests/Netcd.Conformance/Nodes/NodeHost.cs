@@ -66,6 +66,21 @@ internal sealed class NodeHost : IAsyncDisposable
         return host;
     }
 
+    public static async Task<NodeHost> CreateAsync(Func<NodeHost, Task> prepare)
+    {
+        var host = await CreateAsync();
+        try
+        {
+            await prepare(host);
+            return host;
+        }
+        catch
+        {
+            await host.DisposeAsync();
+            throw;
+        }
+    }
+
     /// <summary>Runs a script with netcd's programs in PATH, until a command fails.</summary>
     public Task<ProcessResult> RunAsync(string script) => ProcessRunner.RunAsync(
         "nsenter",

@@ -43,38 +43,50 @@ internal static class NodeLayouts
     }
 
     /// <summary>
-    /// Starts the member under stand-ins for the kubelet or systemd. They know only the layout's own unit. As on a real
-    /// machine, a pod ends a moment after its manifest has gone, and RKE2's pod outlives its unit.
+    /// Starts the member under stand-ins for the kubelet or systemd. They know only the units that were started here. As
+    /// on a real machine, a pod ends a moment after its manifest has gone, and RKE2's pod outlives its unit.
     /// </summary>
-    public static async Task SuperviseAsync(NodeHost host, string layout, string command)
+    /// <param name="host">The machine. NAME.pid in its folder has the member's process.</param>
+    /// <param name="layout">The installer.</param>
+    /// <param name="command">What runs the member.</param>
+    /// <param name="name">The name of its pod or unit.</param>
+    public static async Task SuperviseAsync(NodeHost host, string layout, string command, string name = "etcd")
     {
         var isPod = layout is "kubeadm" or "static pod";
-        var unit = isPod ? "kubelet" : layout switch { "k3s" => "k3s", "rke2" => "rke2-server", _ => "etcd" };
-        var log = isPod || layout == "rke2" ? "/var/log/pods/kube-system_etcd-cp_1234/etcd/0.log" : "/var/log/member";
-        var end = isPod || layout == "rke2" ? "true" : "while pkill -x etcd; do sleep 0.2; done";
-        await host.WriteAsync("bin/journalctl", $"""
+        var unit = isPod ? "kubelet" : layout switch { "k3s" => "k3s", "rke2" => "rke2-server", _ => name };
+        var log = isPod || layout == "rke2" ? $"/var/log/pods/kube-system_{name}-cp_1234/etcd/0.log" : $"/var/log/{unit}";
+        var (wanted, end) = (isPod ? $"/etc/kubernetes/manifests/{name}.yaml" : $"{unit}.on", $"kill -- -$(cat ~/{name}.pid)");
+        await host.WriteAsync("bin/journalctl", """
             #!/bin/bash
-            [ "$1 $2" = "-u {unit}" ] && tail "${"{@:3}"}" /var/log/member
+            [ "$1" = -u ] && tail "${@:3}" /var/log/$2
             """);
-        await host.WriteAsync("bin/systemctl", $$"""
+        await host.WriteAsync("bin/systemctl", """
             #!/bin/bash
-            [ "${*: -1}" = {{unit}} ] || exit 5
+            unit=${*: -1}
+            [ -e ~/$unit.stop ] || exit 5
             case $1 in
-              stop) flock ~/turn rm -f ~/on; {{end}} ;;
-              restart) touch ~/on ;;
+              stop) flock ~/turn rm -f ~/$unit.on; . ~/$unit.stop ;;
+              restart) touch ~/$unit.on ;;
             esac
             """);
-        await host.WriteAsync("supervise", $"""
+        await host.WriteAsync($"{unit}.stop", isPod || layout == "rke2" ? "true" : $"while {end} 2> /dev/null; do sleep 0.2; done");
+        await host.WriteAsync($"{name}.run", command);
+        await host.WriteAsync($"{name}.supervise", $"""
             while sleep 0.3; do
               exec 9> turn; flock 9
-              if [ ! -e {(isPod ? Manifest : "on")} ]; then {(isPod ? "sleep 1; pkill -x etcd" : "true")}
-              elif ! pgrep -x etcd; then ({command}) >> {log} 2>&1 9>&- & sleep 0.5
+              if [ ! -e {wanted} ]; then {(isPod ? $"sleep 1; {end}" : "true")}
+              elif ! kill -0 $(cat {name}.pid); then setsid bash {name}.run >> {log} 2>&1 9>&- & echo $! > {name}.pid; sleep 0.5
               fi
               flock -u 9
             done
             """);
-        await host.OkAsync($"mkdir -p $(dirname {log}); chmod +x bin/journalctl bin/systemctl; touch on; bash supervise > /dev/null 2>&1 &");
+        await host.OkAsync($"mkdir -p $(dirname {log}); chmod +x bin/journalctl bin/systemctl; touch {unit}.on; bash {name}.supervise > /dev/null 2>&1 &");
     }
+
+    /// <summary>Writes a unit as Kubespray does.</summary>
+    public static Task WriteUnitAsync(NodeHost host, string name) => host.WriteAsync(
+        $"/etc/systemd/system/{name}.service",
+        $"[Service]\nType=notify\nUser=root\nEnvironmentFile=/etc/{name}.env\nExecStart=/usr/local/bin/etcd\nRestart=always");
 
     // kubeadm refuses a loopback address for the node.
     private static async Task<(string, string)> KubeadmAsync(NodeHost host)
@@ -139,6 +151,7 @@ internal static class NodeLayouts
             ETCDCTL_CERT={Certificates}/admin-cp1.pem
             ETCDCTL_KEY={Certificates}/admin-cp1-key.pem
             """);
+        await WriteUnitAsync(host, "etcd");
         return ("/var/lib/etcd", "set -a; . /etc/etcd.env; etcd");
 
         static string Sides(string prefix) => $"""

@@ -129,32 +129,21 @@ public sealed class TargetTests
     private static async Task<string> KeysAsync(NodeHost host, int port) =>
         (await host.OkAsync($"echo $(etcdctl --endpoints=127.0.0.1:{port} get --prefix --keys-only /registry/)")).TrimEnd();
 
-    private static async Task<NodeHost> TwoClustersAsync()
+    private static Task<NodeHost> TwoClustersAsync() => NodeHost.CreateAsync(static async host =>
     {
-        var host = await NodeHost.CreateAsync();
-        try
+        foreach (var (name, port) in new[] { ("etcd", 2379), ("etcd-events", 2383) })
         {
-            foreach (var (name, port) in new[] { ("etcd", 2379), ("etcd-events", 2383) })
-            {
-                await host.WriteAsync($"/etc/{name}.env", $"""
-                    ETCD_NAME={name}
-                    ETCD_DATA_DIR=/var/lib/{name}
-                    ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:{port}
-                    ETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:{port}
-                    ETCD_LISTEN_PEER_URLS=http://127.0.0.1:{port + 1}
-                    ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:{port + 1}
-                    ETCD_INITIAL_CLUSTER={name}=http://127.0.0.1:{port + 1}
-                    """);
-                await host.OkAsync($"(set -a; . /etc/{name}.env; exec etcd) > {name}.log 2>&1 & echo $! > {name}.pid");
-                await host.UntilAsync($"export ETCDCTL_ENDPOINTS=127.0.0.1:{port}; etcdctl put /registry/a old && etcdctl put /registry/b old");
-            }
-
-            return host;
+            await host.WriteAsync($"/etc/{name}.env", $"""
+                ETCD_NAME={name}
+                ETCD_DATA_DIR=/var/lib/{name}
+                ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:{port}
+                ETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:{port}
+                ETCD_LISTEN_PEER_URLS=http://127.0.0.1:{port + 1}
+                ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:{port + 1}
+                ETCD_INITIAL_CLUSTER={name}=http://127.0.0.1:{port + 1}
+                """);
+            await host.OkAsync($"(set -a; . /etc/{name}.env; exec etcd) > {name}.log 2>&1 & echo $! > {name}.pid");
+            await host.UntilAsync($"export ETCDCTL_ENDPOINTS=127.0.0.1:{port}; etcdctl put /registry/a old && etcdctl put /registry/b old");
         }
-        catch
-        {
-            await host.DisposeAsync();
-            throw;
-        }
-    }
+    });
 }

@@ -17,6 +17,11 @@ internal static class FileStatus
     // AT_EMPTY_PATH
     private const int EmptyPath = 0x1000;
 
+    // STATX_INO and STATX_NLINK, and the offset of the latter.
+    private const uint Inode = 0x100;
+    private const uint Links = 4;
+    private const int LinksOffset = 16;
+
     // Offset of the mode in struct statx, equal on all processors.
     private const int ModeOffset = 28;
 
@@ -41,15 +46,24 @@ internal static class FileStatus
     /// <summary>Whether a path leads to an open file; true also if the system does not say.</summary>
     internal static bool IsAt(int descriptor, string path)
     {
-        // STATX_INO, and the places of the inode's and the device's numbers.
-        const uint Inode = 0x100;
-        var (inode, device) = (32..40, 136..144);
         Span<byte> open = stackalloc byte[256];
         Span<byte> named = stackalloc byte[256];
         byte empty = 0;
         return NativeMethods.Status(descriptor, in empty, EmptyPath, Inode, ref open[0]) != 0
             || (NativeMethods.Status(NativeMethods.CurrentDirectory, path, 0, Inode, ref named[0]) == 0
-                && open[inode].SequenceEqual(named[inode]) && open[device].SequenceEqual(named[device]));
+                && AreSame(open, named));
+    }
+
+    /// <summary>Whether two paths lead to one file; null if one is missing, or deleted but still mounted.</summary>
+    internal static bool? AreSame(string one, string other)
+    {
+        Span<byte> first = stackalloc byte[256];
+        Span<byte> second = stackalloc byte[256];
+        return NativeMethods.Status(NativeMethods.CurrentDirectory, one, 0, Inode | Links, ref first[0]) == 0
+            && NativeMethods.Status(NativeMethods.CurrentDirectory, other, 0, Inode, ref second[0]) == 0
+            && BitConverter.ToUInt32(first[LinksOffset..]) > 0
+                ? AreSame(first, second)
+                : null;
     }
 
     /// <summary>Whether the file system says that it ignores O_DIRECT for an open file, as ext4 can.</summary>
@@ -57,7 +71,11 @@ internal static class FileStatus
     internal static bool IgnoresDirect(int descriptor) => FieldOf(descriptor, mask: 0x2000, offset: 156) == 0;
 
     /// <summary>Number of names of an open file (STATX_NLINK); null if the system does not say.</summary>
-    internal static uint? LinksOf(int descriptor) => FieldOf(descriptor, mask: 4, offset: 16);
+    internal static uint? LinksOf(int descriptor) => FieldOf(descriptor, Links, LinksOffset);
+
+    // The places of the inode's and the device's numbers.
+    private static bool AreSame(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
+        one[32..40].SequenceEqual(other[32..40]) && one[136..144].SequenceEqual(other[136..144]);
 
     // The first field of struct statx says which others are valid.
     private static uint? FieldOf(int descriptor, uint mask, int offset)

@@ -10,6 +10,7 @@ public static class NativeSignal
     public const int Hangup = 1;
     public const int Interrupt = 2;
     public const int Quit = 3;
+    public const int Kill = 9;
     public const int Terminate = 15;
 
     /// <summary>
@@ -37,6 +38,9 @@ public static class NativeSignal
 
     /// <summary>Ends the process immediately, without closing anything or waiting for anybody.</summary>
     public static void Exit(int code) => LibC.Exit(code);
+
+    /// <summary>Sends a signal to a process, unless that has ended.</summary>
+    public static void Send(int process, int number) => _ = LibC.SendSignal(process, number);
 
     /// <summary>Gives a signal its default action, and sends it to this process.</summary>
     public static void RaiseUnhandled(int number)

@@ -127,8 +127,7 @@ public static class BackupWork
 
     /// <summary>Returns how this machine's member gets to run on the restored data.</summary>
     public static IEnumerable<Remedy> StepsAfterRestore(Invocation invocation) =>
-        NodeCommands.OfMachine(invocation.Console)
-            ?.AfterRestore(ClusterOptions(invocation, ""), invocation.Changed("name")) ?? [];
+        NodeSteps.AfterRestore(invocation.Console, ClusterOptions(invocation, ""), invocation.Changed("name"));
 
     private static void Print(ProgramConsole console, ToolsRelease release, string format, BackupStatus status)
     {

@@ -38,7 +38,7 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
     {
         if (objection is not null)
         {
-            throw new ExitException(ExitCodes.Error, $"{objection}");
+            throw new ObjectionException(objection);
         }
     }
 

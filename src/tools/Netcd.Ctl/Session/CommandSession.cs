@@ -78,7 +78,7 @@ internal sealed class CommandSession : IAsyncDisposable
         var printer = Printer.Create(
             invocation.Text(GlobalFlags.WriteOut), invocation.Bool(GlobalFlags.Hex), invocation.Console);
         var session = new CommandSession(invocation, options, log, printer);
-        if (new ClusterCheck(invocation, options) is { IsNeeded: true } check)
+        if (new TargetCheck(invocation, options) is { IsNeeded: true } check)
         {
             await session.CheckedOptionsAsync();
             session._options = options with { Endpoints = await check.RunAsync() };

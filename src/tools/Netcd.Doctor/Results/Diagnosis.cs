@@ -47,20 +47,25 @@ public sealed record Diagnosis
     /// <summary>The severity of the first finding; <see cref="Severity.Note"/> if there is none.</summary>
     public Severity Severity => Findings.Count > 0 ? Findings[0].Severity : Severity.Note;
 
-    /// <summary>How to stop and start a member, if a finding says to and the layout is known.</summary>
+    /// <summary>The commands for the stops and starts that the findings ask for, if the layout is known.</summary>
     public IReadOnlyList<Remedy> Legend { get; private init; } = [];
 
     /// <summary>Returns the diagnosis with the commands of a layout; unchanged for null.</summary>
     public Diagnosis Fit(MemberControl? control)
     {
+        if (control is null)
+        {
+            return this;
+        }
+
         List<Finding> Fitted(IEnumerable<Finding> findings) =>
             [.. findings.Select(one => one with { Next = [.. one.Next.Select(control.Fit)] })];
-        var steps = Findings.SelectMany(static one => one.Next);
-        return control is null ? this : this with
+        var findings = Fitted(Findings);
+        return this with
         {
-            Findings = Fitted(Findings),
+            Findings = findings,
             Notes = Fitted(Notes),
-            Legend = steps.Any(static step => MemberControl.IsMentioned(step.Text)) ? control.Legend : [],
+            Legend = control.Legend(findings.SelectMany(static one => one.Next).SelectMany(static one => one.Steps)),
         };
     }
 }

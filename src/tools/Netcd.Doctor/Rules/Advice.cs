@@ -7,22 +7,26 @@ namespace Netcd.Doctor.Rules;
 /// <summary>Steps that several rules recommend.</summary>
 internal static class Advice
 {
-    public static Remedy ReadLog(object member) =>
-        new(
-            $"Read the last log lines on the machine of {member}.{MemberControl.OtherLogs}",
-            "journalctl -u etcd -n 50");
+    public static Remedy ReadLog(object member) => Remedy.Reading(
+        $"Read the last log lines on the machine of {member}.{MemberControl.OtherLogs}", static one => one.LastLines);
 
-    public static Remedy JudgeFiles(object member) => new(
-        $"If {member} ends again at once, stop it, and examine its data directory on its machine.",
-        "etcdutl doctor --data-dir=DIR");
+    public static Remedy JudgeFiles(ClusterView cluster, IReadOnlyList<MemberView> members) => new Remedy(
+        $"If {Phrases.List(members)} ends again at once, stop it, and examine its data directory on its machine.",
+        "etcdutl doctor --data-dir=DIR").Stops(cluster, members);
+
+    public static Remedy Stops(this Remedy step, ClusterView cluster, params IEnumerable<MemberView> members) =>
+        step.Stops(cluster.ClusterId, members.Select(static one => one.Listed));
+
+    public static Remedy Starts(this Remedy step, ClusterView cluster, params IEnumerable<MemberView> members) =>
+        step.Starts(cluster.ClusterId, members.Select(static one => one.Listed));
 
     public static Remedy CheckDisk(object member) => new(
         $"On the machine of {member}, see whether the disk hangs. The kernel's log may tell why.",
         "iostat -x 1 5; dmesg | tail");
 
-    public static Remedy SlowLog(object member) => new(
+    public static Remedy SlowLog(object member) => Remedy.Reading(
         $"On the machine of {member}, look for a slow disk or expensive requests in its log.",
-        "journalctl -u etcd -n 500 | grep -E 'slow fdatasync|took too long|snapshot'");
+        static one => $"{one.Log} -n 500 | grep -E 'slow fdatasync|took too long|snapshot'");
 
     /// <summary>Returns the command that saves the data of an endpoint that has given its status.</summary>
     public static string Snapshot(ClusterView cluster, EndpointObservation seen) =>
@@ -59,10 +63,11 @@ internal static class Advice
         // replaced. A learner that came back as a voter could cost the quorum.
         return
         [
-            .. members.Skip(1).Select(one => new Remedy($"{lead}, stop {one} and remove it.", Etcdctl(Remove(one)))),
-            new(
+            .. members.Skip(1).Select(one =>
+                new Remedy($"{lead}, stop {one} and remove it.", Etcdctl(Remove(one))).Stops(cluster, one)),
+            new Remedy(
                 $"{lead}, stop {members[0]} and replace it. The command says when to start it on an empty directory.",
-                Etcdctl($"member replace {CommandText.Quote(members[0].Id)}")),
+                Etcdctl($"member replace {CommandText.Quote(members[0].Id)}")).Stops(cluster, members[0]),
             .. members.Skip(1).Select(one => new Remedy(
                 $"Then add {one} again, and start it on an empty data directory with the printed settings.",
                 Etcdctl(CommandText.MemberAdd(one.Listed)))),

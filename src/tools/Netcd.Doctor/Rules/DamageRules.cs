@@ -32,7 +32,7 @@ internal static class DamageRules
             Consequence = isAlone
                 ? "Requests that need the damaged part fail, and so do snapshots. No other voter has a copy."
                 : "A member with a damaged database serves no clients. Until its repair, fewer members have the data.",
-            Next = isAlone ? Alone(damaged[0]) : WithOthers(cluster, damaged),
+            Next = isAlone ? Alone(cluster, damaged[0]) : WithOthers(cluster, damaged),
         };
     }
 
@@ -89,18 +89,18 @@ internal static class DamageRules
         _ => $"{member} has ended while this check read its keys.",
     };
 
-    private static Remedy[] Alone(MemberView member) =>
+    private static Remedy[] Alone(ClusterView cluster, MemberView member) =>
     [
-        new(
+        Remedy.Reading(
             $"Copy the data directory of {member}. Then see on its machine whether its log names a key.",
-            "journalctl -u etcd | grep 'the database is damaged'"),
+            static one => $"{one.Log} -n 1000000 | grep 'the database is damaged'"),
         new("If it does, overwrite or delete that key. The next compaction then removes the damaged value."),
         new(
             "If it names pages of the disk, the page cache may have their last sound copy. Do not stop the member "
             + "before you have tried to save a snapshot and to defragment, which writes them again."),
-        new(
+        new Remedy(
             $"Otherwise stop {member}, and salvage its files on its machine. That also prints how to restore them.",
-            "etcdutl salvage --data-dir=DIR --out=salvaged.db"),
+            "etcdutl salvage --data-dir=DIR --out=salvaged.db").Stops(cluster, member),
     ];
 
     private static Remedy[] WithOthers(ClusterView cluster, List<MemberView> damaged)
@@ -115,7 +115,9 @@ internal static class DamageRules
             [
                 new("Replace no member: too few others are sound and have all data. Copy every data directory."),
                 .. voters.Select(one => DataRules.Save(cluster, one)),
-                new("Start the members that are down. A repair needs a quorum, and a member with confirmed data."),
+                new Remedy(
+                    "Start the members that are down. A repair needs a quorum, and a member with confirmed data.")
+                    .Starts(cluster, cluster.Members.Where(static one => !one.Runs)),
                 new("If that does not help, restore the cluster from a sound member that has all data, or a backup."),
             ];
         }

@@ -150,7 +150,12 @@ internal static class DataRules
     {
         if (!fuller.Member.IsVoter)
         {
-            return [new($"Replace no member. Stop {fuller}, copy its data directory, and restore from what is right.")];
+            return
+            [
+                new Remedy(
+                    $"Replace no member. Stop {fuller}, copy its data directory, and restore from what is right.")
+                    .Stops(cluster, fuller.Member),
+            ];
         }
 
         var other = cluster.Answering.First(one => one.Member.IsVoter && HasMore(fuller, one));

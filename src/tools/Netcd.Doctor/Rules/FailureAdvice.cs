@@ -44,7 +44,10 @@ internal sealed record FailureAdvice(string Rule, string Summary, IReadOnlyList<
             FailureKind.Refused => new(
                 "unreachable",
                 $"Nothing listens at {list}.",
-                [new("See on that machine whether etcd runs.", "systemctl status etcd"), allMembers]),
+                [
+                    Remedy.Reading("See on that machine whether etcd runs.", static one => one.Status).StartsOwn(),
+                    allMembers,
+                ]),
             FailureKind.NoRoute => new(
                 "unreachable",
                 $"{list} cannot be reached from this machine.",

@@ -82,10 +82,15 @@ internal static class IdentityRules
                 .. lists.Select(list => new Remedy(
                     $"Save the data of {list.First().Endpoint}.",
                     Advice.Snapshot(cluster, list.First()))),
-                new($"Stop {wrong}. A member that you still need must be added again, on an empty data directory."),
+                new Remedy(
+                    $"Stop {wrong}. A member that you still need must be added again, on an empty data directory.")
+                    .Stops(cluster.ClusterId, lists.Count - stale.Count == 1 ? stale.SelectMany(Own) : []),
             ],
         };
     }
+
+    private static IEnumerable<ListedMember> Own(IEnumerable<EndpointObservation> seen) =>
+        seen.SelectMany(static one => one.MemberLists[^1].Where(member => member.Id == one.Statuses[^1].MemberId));
 
     private static string Names(IReadOnlyList<ListedMember> list) => Phrases.List(
         list.Where(static one => !one.IsLearner).Select(static one => one.Name.Length > 0 ? one.Name : one.Id)

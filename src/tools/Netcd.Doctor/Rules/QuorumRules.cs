@@ -7,7 +7,6 @@ namespace Netcd.Doctor.Rules;
 /// <summary>Whether the cluster and each member can serve writes and linearizable reads.</summary>
 internal static class QuorumRules
 {
-    private const string StartOnly = "Then nothing is lost. Run this only on the machines of those members.";
     private const string Stopped = "Writes and linearizable reads fail. Kubernetes cannot change anything.";
 
     public static IEnumerable<RuleResult> LostQuorum(ClusterView cluster)
@@ -97,11 +96,9 @@ internal static class QuorumRules
             Consequence = Stopped,
             Next = missing.TrueForAll(static one => one.HasNeverStarted) ? UndoJoin(cluster) :
             [
-                new(
-                    needed < missing.Count
-                        ? $"Start at least {needed} of {Phrases.List(missing)}. {StartOnly}"
-                        : $"Start {Phrases.List(missing)}. {StartOnly}",
-                    "systemctl restart --no-block etcd"),
+                new Remedy(
+                    $"Start {(needed < missing.Count ? $"at least {needed} of " : "")}{Phrases.List(missing)}. "
+                    + "Then nothing is lost.").Starts(cluster, missing),
                 Recover(cluster),
             ],
         };
@@ -145,12 +142,12 @@ internal static class QuorumRules
                 CheckPeers(cluster.Voters),
                 .. cluster.Answering.Any(MayHang) ? [] : new[] { Advice.CheckDisk("each member") },
             ]
-            : [new("Start the members that do not run.", "systemctl restart --no-block etcd"), Recover(cluster)],
+            : [new Remedy("Start the members that do not run."), Recover(cluster)],
     };
 
-    public static Remedy PeerLog(AnsweringMember member) => new(
+    public static Remedy PeerLog(AnsweringMember member) => Remedy.Reading(
         $"On the machine of {member}, see why it does not reach its peers.",
-        "journalctl -u etcd -n 500 | grep -E 'unhealthy status|rejected connection|mismatch|slow fdatasync'");
+        static one => $"{one.Log} -n 500 | grep -E 'unhealthy status|rejected connection|mismatch|slow fdatasync'");
 
     public static Remedy CheckPeers(IEnumerable<MemberView> members) => new(
         "Check the firewall and the peer certificates for "

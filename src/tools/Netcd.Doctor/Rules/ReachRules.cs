@@ -158,8 +158,8 @@ internal static class ReachRules
                 Advice.ReadLog(names),
                 members.Exists(static one => Hangs(one.Seen)) ? Advice.CheckDisk(names)
                     : run ? new("Check the way to the peer ports of the others, and the peer certificates.")
-                    : new($"Start {names} again.", "systemctl restart --no-block etcd"),
-                .. run ? [] : new[] { Advice.JudgeFiles(names) },
+                    : new Remedy($"Start {names} again.").Starts(cluster, members),
+                .. run ? [] : new[] { Advice.JudgeFiles(cluster, members) },
                 .. cluster.HasQuorum && !run && !isUnsure
                 && members.TrueForAll(static one => one.Listed.Name.Length > 0)
                     ? Advice.Replace(cluster, members, "Only if its machine or its data is gone")

@@ -29,9 +29,10 @@ internal static class DirectoryAdvice
         && !seen.Obstacles.Any(static one => one.Kind == ObstacleKind.DamagedLog)
             ?
             [
-                new(
+                new Remedy(
                     "The log still has every entry. Move the database aside, and start the member, which rebuilds it.",
-                    $"mv --backup=numbered {DatabasePath(seen)} {DatabasePath(seen)}.damaged"),
+                    $"{Etcdutl("node check", seen)}{CommandText.Expect(seen.Log.ClusterId, seen.Log.MemberId)} && "
+                    + $"mv --backup=numbered {DatabasePath(seen)} {DatabasePath(seen)}.damaged").StartsOwn(),
                 .. Salvage("Only if that fails,", seen),
             ]
             : Recover(seen);

@@ -75,7 +75,7 @@ internal static class ObstacleRules
                 new(
                     "If no member answers, find the process that holds the lock.",
                     $"lslocks | grep -F {DirectoryAdvice.DatabasePath(seen)}"),
-                new("Or stop the member, and try again.", again)),
+                new Remedy("Or stop the member, and try again.", again).StopsOwn()),
             ObstacleKind.Unreadable => Critical(
                 "unreadable", "A file or folder cannot be read.", "The data may be intact, so do not delete it.",
                 new("Check the owners, the modes and the disk.", $"ls -lR {CommandText.Quote(seen.DataDirectory)}"),

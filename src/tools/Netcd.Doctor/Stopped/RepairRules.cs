@@ -49,7 +49,7 @@ internal static class RepairRules
                 Evidence = seen.WrongLengths,
                 Consequence = "The record is whole, and netcd corrects the length at its start. Go etcd would refuse "
                     + "the log, or cut it there and lose the later entries.",
-                Next = [new("Start the member with netcd, and look for errors of the disk.")],
+                Next = [new Remedy("Start the member with netcd, and look for errors of the disk.").StartsOwn()],
             };
         }
     }

@@ -22,12 +22,12 @@ public sealed record RecoveryAdvice(string Again, CommandText Commands)
         "etcdutl recover --data-dir=DIR --report");
 
     /// <summary>Returns how a stopped member takes its old place again.</summary>
-    public static IEnumerable<Remedy> Start(IReadOnlyList<MemberFate> members, string outcome) =>
+    public IEnumerable<Remedy> Start(IReadOnlyList<MemberFate> members, string outcome) =>
     [
         .. members.Where(static one => one.Stored?.IsRecovered == true).Select(static one => new Remedy(
             $"If {one} is recovered, take that back first. Run this on its machine {OwnDirectories}:",
             $"etcdutl recover --data-dir=DIR --undo{CommandText.Expect(one.Stored!.ClusterId, one.Listed.Id)}")),
-        new($"Start {Phrases.List(members)}{outcome}."),
+        Starts(new Remedy($"Start {Phrases.List(members)}{outcome}."), members),
     ];
 
     /// <summary>Returns how all voters start anew from the backup that these flags of <c>etcdutl</c> name.</summary>
@@ -43,8 +43,9 @@ public sealed record RecoveryAdvice(string Again, CommandText Commands)
             ',', voters.SelectMany(static one => one.PeerUrls.Select(url => $"{one.Name}={url}")));
         return
         [
-            new($"{condition}, stop all members, and move their data directories and any wal-dir aside. Then restore "
-                + "each, and start it with its usual settings."),
+            new Remedy(
+                $"{condition}, stop all members, and move their data directories and any wal-dir aside. Then restore "
+                + "each, and start it with its usual settings.").Stops(clusterId, members),
             .. voters.Select(one => new Remedy(
                 $"On the machine of {one.Name}, {OwnDirectories}:",
                 $"etcdutl restore --data-dir=DIR {source} --name={CommandText.Quote(one.Name)} "
@@ -53,6 +54,12 @@ public sealed record RecoveryAdvice(string Again, CommandText Commands)
                 + $"--initial-advertise-peer-urls={CommandText.Quote(string.Join(',', one.PeerUrls))}")),
         ];
     }
+
+    public Remedy Stops(Remedy step, params IEnumerable<MemberFate> members) =>
+        step.Stops(Commands.ClusterId, members.Select(static one => one.Listed));
+
+    public Remedy Starts(Remedy step, params IEnumerable<MemberFate> members) =>
+        step.Starts(Commands.ClusterId, members.Select(static one => one.Listed));
 
     public Remedy Repeat(string text, string flag, IEnumerable<MemberFate> members) =>
         new(text, Again + Flag(flag, members));

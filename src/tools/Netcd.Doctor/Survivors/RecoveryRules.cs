@@ -72,7 +72,9 @@ public static class RecoveryRules
         {
             return new Objection(
                 $"{forgetful} runs with older data than the files that you have named for it",
-                new Remedy($"Stop {forgetful}, check its --data-dir and its mounts, and repeat your command."));
+                advice.Stops(
+                    new($"Stop {forgetful}, check its --data-dir and its mounts, and repeat your command."),
+                    forgetful));
         }
 
         foreach (var holder in sound.OrderBy(static one => one.HasQuorum))
@@ -86,10 +88,12 @@ public static class RecoveryRules
                     $"{Phrases.Subject(others, "lacks", "lack")} writes that {holder} has committed. This happens when "
                     + "members lose their data and found an empty cluster with the old IDs, or when a disk is damaged",
                     new Remedy("Start no member, and delete nothing, until you have looked at the keys of both sides."),
-                    advice.Repeat(
-                        $"To keep the data of {holder}, and give up that of {Phrases.List(others)}: stop "
-                        + $"{Phrases.List(others)}, turn off automatic restarts there, and run:",
-                        "lost",
+                    advice.Stops(
+                        advice.Repeat(
+                            $"To keep the data of {holder}, and give up that of {Phrases.List(others)}: stop "
+                            + $"{Phrases.List(others)}, turn off automatic restarts there, and run:",
+                            "lost",
+                            others),
                         others),
                     census.HasQuorum ? advice.Replace(own, holder) : advice.Repeat(own, "lost", [holder]));
             }
@@ -116,7 +120,7 @@ public static class RecoveryRules
         remedies.AddRange(doubtful.Select(static one => new Remedy(
             $"The writes of {one} could not be compared with those of the others. Copy its data directory, and check "
             + "that the cluster has your keys, before you go on.")));
-        remedies.AddRange(stopped.Count > 0 ? RecoveryAdvice.Start(stopped, "") : []);
+        remedies.AddRange(stopped.Count > 0 ? advice.Start(stopped, "") : []);
         remedies.AddRange(missing.Count > 0 ? [RecoveryAdvice.Report(missing)] : []);
         remedies.AddRange(missing.Take(1).Select(one => advice.Replace($"If {one} has lost its data:", one)));
         remedies.AddRange(corrupt.Select(one => advice.Replace($"The CORRUPT alarm names {one}. Replace it:", one)));
@@ -144,7 +148,7 @@ public static class RecoveryRules
             $"a quorum lives: it needs {census.Quorum} of {census.Voters} voters, and {Phrases.List(voters)} survive",
             [
                 .. unread.Count > 0 ? ToUnread(unread, advice).Remedies
-                    : stopped.Count > 0 ? RecoveryAdvice.Start(stopped, ", and nothing is lost")
+                    : stopped.Count > 0 ? advice.Start(stopped, ", and nothing is lost")
                     : [],
                 new("If they all run and elect no leader, find out why. Name one that is beyond repair with --lost:",
                     advice.Commands.Etcdctl("doctor")),
@@ -154,7 +158,9 @@ public static class RecoveryRules
     private static Objection ToUnread(IReadOnlyList<MemberFate> unread, RecoveryAdvice advice) => new(
         "the end of some logs is unknown",
         RecoveryAdvice.Report(unread),
-        new Remedy("If one of them has no data, stop it, turn off its automatic restarts, and repeat:", advice.Again));
+        advice.Stops(
+            new("If one of them has no data, stop it, turn off its automatic restarts, and repeat:", advice.Again),
+            unread));
 
     private static Objection? FindLongerCorruptLog(Census census, RecoveryAdvice advice)
     {

@@ -16,7 +16,7 @@ public interface IChangeGuide
     void CatchUp(string reason, string advice, ulong applied, ulong committed);
 
     /// <summary>The member has this ID now, and must be started with this <c>--initial-cluster</c>.</summary>
-    void AskToStart(ulong id, NewMember member, string initialCluster);
+    void AskToStart(ulong cluster, ulong id, NewMember member, string initialCluster);
 
     /// <summary>Returns the client URL of the member's own machine; null if it is unknown.</summary>
     string? FindOwnUrl(NewMember member);

@@ -118,7 +118,7 @@ public sealed class MemberChanger : IAsyncDisposable
         var ownUrl = _guide.FindOwnUrl(joiner);
         if (!learner.HasStarted)
         {
-            _guide.AskToStart(learner.Id, joiner, roll.InitialCluster(joiner));
+            _guide.AskToStart(roll.ClusterId, learner.Id, joiner, roll.InitialCluster(joiner));
         }
 
         roll = await CatchUpAsync(roll, learner.Id, joiner, ownUrl, cancellation);

@@ -54,9 +54,14 @@ public sealed class RecoveryWatch(
         return new Objection(
             $"{wrong} was recovered, but the chosen member is {Chosen}, whose data may be newer",
             new Remedy(
-                $"Stop {wrong}, and move its data directory and any wal-dir aside. Its new writes stay there."),
+                $"Stop {wrong}, and move its data directory and any wal-dir aside. Its new writes stay there.")
+                .Stops(
+                    choice.ClusterId,
+                    roll.Voters.Select(static one =>
+                        new ListedMember($"{one.Id:x}", one.Listed.Name, one.Listed.PeerURLs, [], false))),
             RecoveryAdvice.OnMachine(Chosen, $"{flags} --bump-revision={bump}"),
-            new Remedy($"Then start {Chosen}, and repeat:", advice.Again),
+            new Remedy($"Then start {Chosen}, and repeat:", advice.Again)
+                .Starts(choice.ClusterId, Chosen.Listed with { Id = "" }),
             advice.Repeat($"Or keep {wrong}, and give up the writes that only {Chosen} has:", "lost", [Chosen]));
     }
 

@@ -35,7 +35,7 @@ public sealed record StoredIdentity(string ClusterId, string MemberId)
 
     public override string ToString() => $"member {MemberId} of cluster {ClusterId}";
 
-    private static StoredIdentity? OfSegment(IDisk disk, string path)
+    private static StoredIdentity? OfSegment(RealDisk disk, string path)
     {
         using var file = disk.Open(path, DiskOpenMode.Read);
         var reader = new SegmentReader(file, isLast: true, crc: 0);

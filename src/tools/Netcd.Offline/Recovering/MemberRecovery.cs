@@ -269,9 +269,9 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
 
     private bool IsLogLocked()
     {
-        using var segment = Copy.FilesOf(_layout).LastOrDefault(KeptCopy.IsSegment) is { } last
-            ? _disk.Open(last, DiskOpenMode.ReadWrite)
-            : null;
+        var names = _disk.DirectoryExists(_layout.Wal) ? _disk.List(_layout.Wal) : [];
+        using var segment = names.Where(KeptCopy.IsSegment).Select(name => $"{_layout.Wal}/{name}")
+            .LastOrDefault(_disk.FileExists) is { } last ? _disk.Open(last, DiskOpenMode.ReadWrite) : null;
         return segment?.TryLock(DiskLock.OpenFileDescription) == false;
     }
 

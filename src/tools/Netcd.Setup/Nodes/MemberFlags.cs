@@ -21,6 +21,8 @@ public sealed class MemberFlags
     /// <inheritdoc cref="ProgramStart.UnitFiles"/>
     public IReadOnlyList<string> UnitFiles => _start.UnitFiles;
 
+    internal ProgramStart Start => _start;
+
     /// <summary>Returns the value of a flag; empty if it is not set.</summary>
     public string this[string flag] => _flags.GetValueOrDefault(flag, "");
 

@@ -1,29 +1,83 @@
+using System.Globalization;
 using System.Text;
+using Netcd.Disk.Unsafe;
 
 namespace Netcd.Setup.Nodes;
 
 /// <summary>Reads how running members were started, from <c>/proc</c>.</summary>
-internal static class MemberProcesses
+public static class MemberProcesses
 {
     private const string Program = "etcd";
 
     /// <summary>Returns the first process of this container, if that is a member.</summary>
-    public static ProgramStart? OfContainer(NodeFiles files) => Read(files, "/proc/1");
+    internal static ProgramStart? OfContainer(NodeFiles files) => Read(files, "/proc/1");
 
     /// <summary>Returns the members of this user that have the same files and the same network as we do.</summary>
-    public static IEnumerable<ProgramStart> OfUser(NodeFiles files)
+    internal static IEnumerable<ProgramStart> OfUser(NodeFiles files)
     {
         string? Owner(string process) => Texts(files, $"{process}/status", '\n')
             .FirstOrDefault(static line => line.StartsWith("Uid:", StringComparison.Ordinal));
-        bool Shares(string process, string space) => files.ReadLink($"{process}/ns/{space}") is { } link
-            && link == files.ReadLink($"/proc/self/ns/{space}");
-        return from process in files.List("/proc")
-               where char.IsAsciiDigit(process[^1])
-               let start = Read(files, process)
-               where start is not null && Shares(process, "mnt") && Shares(process, "net")
-                   && Owner(process) == Owner("/proc/self")
-               select start;
+        return from one in InNetwork(files)
+               where Shares(files, one.Path, "mnt") && Owner(one.Path) == Owner("/proc/self")
+               select one.Start;
     }
+
+    /// <summary>Returns the IDs of the processes that run a member. One may still be starting, or be ending.</summary>
+    /// <exception cref="NodeException">Another etcd has its peer port, or its process has other files.</exception>
+    public static IReadOnlyList<int> Of(NodeMember member, NodeFiles files)
+    {
+        static bool Overlap(Uri one, Uri other) => one.Port == other.Port && (one.Host == other.Host
+            || (one.IsLoopback && other.IsLoopback && (one.Host == "localhost" || other.Host == "localhost"))
+            || one != NodeAccess.Reachable(one) || other != NodeAccess.Reachable(other));
+        var (found, data) = (new List<int>(), member.Settings.Start.Inside(member.DataFlag));
+        foreach (var (path, start) in InNetwork(files))
+        {
+            if (TryRead(member, start, files) is not { } running
+                || !running.PeerListeners.Any(one => member.PeerListeners.Any(own => Overlap(one, own))))
+            {
+                continue;
+            }
+
+            // Its container may have another directory at the same path.
+            var id = int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture);
+            if (start.Inside(running.DataFlag) != data || !running.PeerListeners.SequenceEqual(member.PeerListeners)
+                || (!Shares(files, path, "mnt") && FileIdentity.Differ($"{path}/root{data}", member.DataDirectory)))
+            {
+                throw new NodeException(
+                    $"process {id} is an etcd at the peer port of {member}, but with other files or settings than "
+                    + $"{member.Source} has. Stop it in the way in which it was started");
+            }
+
+            found.Add(id);
+        }
+
+        return found;
+    }
+
+    // A proxy or a gateway has no flags of a member.
+    private static NodeMember? TryRead(NodeMember member, ProgramStart start, NodeFiles files)
+    {
+        try
+        {
+            return start.Arguments is [[not '-', ..], ..]
+                ? null
+                : member with { Settings = MemberFlags.Read(start, files) };
+        }
+        catch (NodeException)
+        {
+            return null;
+        }
+    }
+
+    private static bool Shares(NodeFiles files, string process, string space) =>
+        files.ReadLink($"{process}/ns/{space}") is { } link && link == files.ReadLink($"/proc/self/ns/{space}");
+
+    private static IEnumerable<(string Path, ProgramStart Start)> InNetwork(NodeFiles files) =>
+        from process in files.List("/proc")
+        where Path.GetFileName(process).All(char.IsAsciiDigit)
+        let start = Read(files, process)
+        where start is not null && Shares(files, process, "net")
+        select (process, start);
 
     private static ProgramStart? Read(NodeFiles files, string process)
     {
@@ -36,7 +90,11 @@ internal static class MemberProcesses
         var variables = Texts(files, $"{process}/environ", '\0').Select(static one => one.Split('=', 2))
             .Where(static one => one.Length == 2).DistinctBy(static one => one[0])
             .ToDictionary(static one => one[0], static one => one[1], StringComparer.Ordinal);
-        return new ProgramStart(arguments, variables) { WorkingDirectory = files.ReadLink($"{process}/cwd") ?? "/" };
+
+        // A process that has just ended shows neither its directory nor its variables.
+        return files.ReadLink($"{process}/cwd") is var folder && (folder is not null || process == "/proc/1")
+            ? new ProgramStart(arguments, variables) { WorkingDirectory = folder ?? "/" }
+            : null;
     }
 
     // A process may end at any time, or be another user's.

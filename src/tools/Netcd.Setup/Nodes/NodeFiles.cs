@@ -50,6 +50,15 @@ public sealed class NodeFiles(string root)
                 || row[1].TrimStart('0') == $":{url.Port:X4}"));
     }
 
+    /// <summary>Whether the file begins like a script.</summary>
+    internal bool IsScript(string path) => path.StartsWith('/') && Guard(path, () =>
+    {
+        using var file = File.OpenRead(root + path);
+        return file.ReadByte() == '#' && file.ReadByte() == '!' ? path : null;
+    }) is not null;
+
+    internal bool Exists(string path) => Path.Exists(root + path);
+
     /// <summary>Returns null if there is no such file. Lines end with a line feed alone.</summary>
     internal string? ReadText(string path) => Read(path) is { } bytes
         ? SavedText.Decode(bytes, Encoding.UTF8).TrimStart('\ufeff').Replace("\r\n", "\n", StringComparison.Ordinal)

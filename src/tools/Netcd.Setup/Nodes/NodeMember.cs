@@ -17,10 +17,35 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
     /// <summary>Other manifests of this member in the kubelet's folder, such as an editor's backup.</summary>
     public IReadOnlyList<string> Copies { get; init; } = [];
 
+    /// <summary>Why it is not certain how to stop it, or which files it uses; empty if it is.</summary>
+    public string Doubt { get; init; } = "";
+
+    /// <summary>The namespace and the name of its pod, as the folder of its logs has them.</summary>
+    public string Pod { get; init; } = "kube-system_etcd";
+
+    /// <summary>The unit that starts it; empty for a pod of the kubelet, or if that is unknown.</summary>
+    public string Unit => Layout switch
+    {
+        NodeLayout.K3s => "k3s",
+        NodeLayout.Rke2 => "rke2-server",
+        NodeLayout.Kubespray or NodeLayout.Systemd or NodeLayout.Init => "etcd",
+        _ => "",
+    };
+
+    /// <summary>Where the manifest of its pod is while it runs.</summary>
+    public string Manifest => PodFolder.RunningPathOf(Source);
+
+    /// <summary>Where the manifest of its pod is while it is stopped.</summary>
+    public string StoppedManifest => PodFolder.StoppedPathOf(Manifest);
+
+    /// <summary>Whether it would join a cluster if it had no data, and not found one.</summary>
+    /// <remarks>k3s and RKE2 write their settings anew at each start.</remarks>
+    public bool Joins =>
+        Layout is not (NodeLayout.K3s or NodeLayout.Rke2) && Settings["initial-cluster-state"] == "existing";
+
     public string Name => Settings["name"] is { Length: > 0 } name ? name : "default";
 
-    public string DataDirectory =>
-        Settings.PathOf("data-dir") is { Length: > 0 } path ? path : Settings.Locate($"{Name}.etcd");
+    public string DataDirectory => Settings.Locate(DataFlag);
 
     /// <summary>Empty if the log is in the data directory.</summary>
     public string WalDirectory => Settings.PathOf("wal-dir");
@@ -44,6 +69,15 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
         NodeLayout.Init => "etcdutl init",
         _ => "this machine",
     };
+
+    internal string DataFlag => Settings["data-dir"] is { Length: > 0 } path ? path : $"{Name}.etcd";
+
+    internal IReadOnlyList<Uri> PeerListeners => Settings.UrlsOf("listen-peer-urls", "http://localhost:2380");
+
+    /// <summary>Whether the other members reach it at this URL, or it listens there.</summary>
+    public bool HasPeerUrl(string url) =>
+        Uri.TryCreate(url, UriKind.Absolute, out var wanted) && PeerUrls.Concat(PeerListeners)
+            .Any(own => own.Host == wanted.Host && own.Port == wanted.Port);
 
     /// <summary>Whether a client's endpoint, as HOST:PORT or a URL, may lead to this member's cluster.</summary>
     /// <param name="endpoint">The endpoint.</param>

@@ -6,15 +6,19 @@ namespace Netcd.Setup.Nodes;
 /// <summary>Finds this machine's member in the files that its installer has written.</summary>
 public sealed class NodeSearch(NodeFiles files)
 {
-    public const string Manifests = "/etc/kubernetes/manifests";
-
-    /// <summary>Where our advice puts the manifest of a stopped member. No copy of an operator has this name.</summary>
-    public const string StoppedManifest = "/etc/kubernetes/etcd.yaml.stopped";
-
     public const string KubesprayFile = "/etc/etcd.env";
 
     private const string Etcd = "etcd";
     private const string RancherFile = "/server/db/etcd/config";
+    private const string EventsFile = "/etc/etcd-events.env";
+    private const string Unknown = "nothing tells what starts it";
+
+    // Kubeadm with its manifest out of sight, RKE1, k0s and MicroK8s.
+    private static readonly string[] OtherInstallers =
+    [
+        "/etc/kubernetes/pki/etcd/server.crt", "/etc/kubernetes/ssl/kube-ca.pem", "/var/lib/k0s",
+        "/var/snap/microk8s",
+    ];
 
     /// <summary>Returns null if the machine has no member.</summary>
     /// <exception cref="NodeException">A file cannot be read, or the machine has several members.</exception>
@@ -26,7 +30,7 @@ public sealed class NodeSearch(NodeFiles files)
         }
 
         // A package brings a unit along, also to a node whose member is a pod. So Kubernetes comes first.
-        return One([.. Pods(), .. FromVariables(KubesprayFile), .. Rancher("k3s"), .. Rancher("rke2")])
+        return One([.. OfKubernetes()])
             ?? FromUnit()
             ?? One([.. files.List("/etc/etcd").Select(static folder => $"{folder}/{FolderNames.Configuration}")
                 .Where(files.CanRead).Select(FromConfiguration)])
@@ -34,7 +38,17 @@ public sealed class NodeSearch(NodeFiles files)
             ?? One([.. RunInPlace()]);
     }
 
-    /// <summary>The same for a command that only wants to fit its advice: it returns null for any fault.</summary>
+    /// <summary>Returns every member that an installer has set up, also of a second cluster.</summary>
+    /// <exception cref="NodeException">A file cannot be read.</exception>
+    public IReadOnlyList<NodeMember> FindAll() => MemberProcesses.OfContainer(files) is { } first
+        ? [InContainer(first)]
+        :
+        [
+            .. OfKubernetes().Concat(FromVariables(EventsFile)).Append(FromUnit()).OfType<NodeMember>()
+                .DistinctBy(static one => one.DataDirectory),
+        ];
+
+    /// <summary>Like <see cref="Find"/>, for a command that only fits its advice: null for any fault.</summary>
     public NodeMember? TryFind()
     {
         try
@@ -78,41 +92,48 @@ public sealed class NodeSearch(NodeFiles files)
         };
     }
 
-    private IEnumerable<NodeMember> Pods() =>
-        Named(Etcd).Append(StoppedManifest).Select(FromManifest).OfType<NodeMember>();
+    private IEnumerable<NodeMember> OfKubernetes() =>
+    [
+        .. new PodSearch(files).All().Select(OfPod), .. FromVariables(KubesprayFile), .. Rancher("k3s"),
+        .. Rancher("rke2"),
+    ];
 
-    // The kubelet reads each file whose name does not start with a dot. Kubeadm's own name comes first.
-    private IEnumerable<string> Named(string program) => files.List(Manifests)
-        .Where(path => Path.GetFileName(path) is [not '.', ..] name && name.Contains(program, StringComparison.Ordinal))
-        .OrderBy(path => path != $"{Manifests}/{program}.yaml");
+    private NodeMember? FromManifest(string path) => new PodSearch(files).Read(path) is { } pod ? OfPod(pod) : null;
 
-    private NodeMember? FromManifest(string path)
-    {
-        if (PodManifest.Read(files, path, Etcd) is not { } start)
-        {
-            return null;
-        }
-
-        var settings = MemberFlags.Read(start, files);
-        return settings.ConfigurationFile.EndsWith(RancherFile, StringComparison.Ordinal)
-            ? FromConfiguration(settings.ConfigurationFile)
-            : new NodeMember(NodeLayout.Kubeadm, path, settings)
-            {
-                EncryptionFile = EncryptionFile(),
-                Copies = [.. Named(Etcd).Where(one => one != path && Optional(() => DataOf(one)) == DataOf(path))],
-            };
-    }
-
-    private string? DataOf(string manifest) =>
-        PodManifest.Read(files, manifest, Etcd) is { } start ? MemberFlags.Read(start, files).PathOf("data-dir") : null;
+    private NodeMember OfPod(NodeMember pod) =>
+        pod.Settings.ConfigurationFile.EndsWith(RancherFile, StringComparison.Ordinal)
+            ? FromConfiguration(pod.Settings.ConfigurationFile)
+            : pod with { EncryptionFile = EncryptionFile() };
 
     private IEnumerable<NodeMember> FromVariables(string path)
     {
-        if (files.ReadText(path) is { } text)
+        if (files.ReadText(path) is not { } text)
         {
-            var settings = MemberFlags.Read(new ProgramStart([], ServiceUnit.Variables(text)), files);
-            var layout = path == KubesprayFile ? NodeLayout.Kubespray : NodeLayout.Other;
-            yield return new NodeMember(layout, path, settings) { EncryptionFile = EncryptionFile() };
+            yield break;
+        }
+
+        var own = new ProgramStart([], ServiceUnit.Variables(text));
+        var member = new NodeMember(NodeLayout.Other, path, MemberFlags.Read(own, files))
+        {
+            EncryptionFile = EncryptionFile(),
+            Doubt = Unknown,
+        };
+        yield return path == KubesprayFile ? OfKubespray(member with { Layout = NodeLayout.Kubespray }) : member;
+    }
+
+    private NodeMember OfKubespray(NodeMember member)
+    {
+        try
+        {
+            return ServiceUnit.Read(files, Etcd) is var (_, start) && start.UnitFiles.Contains(member.Source)
+                && MemberFlags.Read(start, files) is var settings
+                && (member with { Settings = settings }).DataDirectory == member.DataDirectory
+                    ? member with { Settings = settings, Doubt = start.Doubt }
+                    : member with { Doubt = $"etcd.service does not run it with {member.Source}" };
+        }
+        catch (NodeException problem)
+        {
+            return member with { Doubt = problem.Message };
         }
     }
 
@@ -146,14 +167,14 @@ public sealed class NodeSearch(NodeFiles files)
 
         var settings = MemberFlags.Read(start, files);
 
-        // On a node of kubeadm whose manifest is out of sight, this is only the unit that a package has brought along.
-        if (settings["cert-file"].Length == 0 && files.CanRead("/etc/kubernetes/pki/etcd/server.crt"))
+        // Beside an installer that runs its own member, this is only the unit that a package has brought along.
+        if (settings["cert-file"].Length == 0 && OtherInstallers.Any(files.Exists))
         {
             return null;
         }
 
         var layout = IsOfInit(settings.ConfigurationFile) ? NodeLayout.Init : NodeLayout.Systemd;
-        return new NodeMember(layout, path, settings) { EncryptionFile = EncryptionFile() };
+        return new NodeMember(layout, path, settings) { EncryptionFile = EncryptionFile(), Doubt = start.Doubt };
     }
 
     private NodeMember FromConfiguration(string path)
@@ -161,7 +182,7 @@ public sealed class NodeSearch(NodeFiles files)
         var settings = MemberFlags.Read(WithFile(path), files);
         if (!path.EndsWith(RancherFile, StringComparison.Ordinal))
         {
-            return new NodeMember(NodeLayout.Other, path, settings) { EncryptionFile = EncryptionFile() };
+            return new(NodeLayout.Other, path, settings) { EncryptionFile = EncryptionFile(), Doubt = Unknown };
         }
 
         var folder = path[..^RancherFile.Length];
@@ -180,7 +201,7 @@ public sealed class NodeSearch(NodeFiles files)
         var member = settings.ConfigurationFile is { Length: > 0 } path
             ? FromConfiguration(path)
             : new NodeMember(isOfKubeadm ? NodeLayout.Kubeadm : NodeLayout.Other, "/proc/1/cmdline", settings);
-        return member with { IsInContainer = true };
+        return member with { IsInContainer = true, Doubt = member.Layout == NodeLayout.Other ? Unknown : "" };
     }
 
     // The members of a trial cluster run in its folder, and any of them leads to the others.
@@ -195,7 +216,9 @@ public sealed class NodeSearch(NodeFiles files)
     private string EncryptionFile() => Optional(() =>
     {
         const string Server = "kube-apiserver";
-        var start = Named(Server).Select(path => PodManifest.Read(files, path, Server))
+        var start = PodFolder.Running(files, Server)
+            .Where(static path => path.Contains(Server, StringComparison.Ordinal))
+            .Select(path => PodManifest.Read(files, path, Server)?.Start)
             .FirstOrDefault(static one => one is not null) ?? ServiceUnit.Read(files, Server)?.Start;
         return start?.Locate(start.Flags().GetValueOrDefault("encryption-provider-config", ""));
     });

@@ -1,17 +1,32 @@
 namespace Netcd.Setup.Nodes;
 
 /// <summary>Reads how the manifest of a static pod starts a program.</summary>
-internal static class PodManifest
+/// <param name="Name">The pod's namespace and name, joined as in the folder of its logs; empty if it is no pod.</param>
+/// <param name="Start">How its container starts the program.</param>
+internal sealed record PodManifest(string Name, ProgramStart Start)
 {
     /// <summary>Returns null if the file is missing, or if no container runs the program.</summary>
-    public static ProgramStart? Read(NodeFiles files, string path, string program)
+    public static PodManifest? Read(NodeFiles files, string path, string program) =>
+        Parse(path, files.ReadText(path) ?? "", program);
+
+    public static PodManifest? Parse(string path, string text, string program)
     {
-        var pod = YamlPart.Read(path, files.ReadText(path) ?? "")["spec"];
+        var file = YamlPart.Read(path, text);
+        var (name, space) = (file["metadata"]["name"].Text, file["metadata"]["namespace"].Text);
+        var isPod = file["apiVersion"].Text == "v1" && file["kind"].Text == "Pod" && name.Length > 0;
+        return StartIn(file["spec"], program) is { } start
+            ? new PodManifest(isPod ? $"{(space is "" ? "default" : space)}_{name}" : "", start)
+            : null;
+    }
+
+    private static ProgramStart? StartIn(YamlPart pod, string program)
+    {
         return pod["containers"].Items.Select(one => StartOf(one, program) is { } start
                 ? start with
                 {
                     WorkingDirectory = one["workingDir"].Text,
                     Mounts = [.. MountsOf(one, pod["volumes"])],
+                    Doubt = pod["hostNetwork"].Text == "true" ? "" : "its pod has a network of its own",
                 }
                 : null)
             .FirstOrDefault(static start => start is not null);
@@ -36,6 +51,7 @@ internal static class PodManifest
     private static IEnumerable<(string, string)> MountsOf(YamlPart container, YamlPart volumes) =>
         from mount in container["volumeMounts"].Items
         from volume in volumes.Items
-        where volume["name"].Text == mount["name"].Text && volume["hostPath"]["path"].Text.Length > 0
-        select (mount["mountPath"].Text, $"{volume["hostPath"]["path"].Text}/{mount["subPath"].Text}");
+        where volume["name"].Text == mount["name"].Text
+        let path = volume["hostPath"]["path"].Text
+        select (mount["mountPath"].Text, path is "" ? "" : $"{path}/{mount["subPath"].Text}");
 }

@@ -13,7 +13,13 @@ internal sealed record ProgramStart(IReadOnlyList<string> Arguments, IReadOnlyDi
     /// <summary>Its unit, with the drop-in files and the files of variables.</summary>
     public IReadOnlyList<string> UnitFiles { get; init; } = [];
 
-    /// <summary>Where the paths of its container are on the machine.</summary>
+    /// <summary>The words of its command line up to the program's path; empty if no word is that.</summary>
+    public IReadOnlyList<string> Launch { get; init; } = [];
+
+    /// <summary>Why the settings may not tell which files the program uses; empty if they do.</summary>
+    public string Doubt { get; init; } = "";
+
+    /// <summary>Where the paths of its container are on the machine; empty for another kind of volume.</summary>
     public IReadOnlyList<(string Inside, string Outside)> Mounts { get; init; } = [];
 
     /// <summary>Returns null if the command line does not run the program, directly or through <c>sh -c</c>.</summary>
@@ -28,7 +34,10 @@ internal sealed record ProgramStart(IReadOnlyList<string> Arguments, IReadOnlyDi
         // A wrapper such as ionice may come first. An earlier command of a script may name a folder like the program.
         var places = words.Index().Where(one => Path.GetFileName(one.Item) == program && one.Item[0] != '-'
             && (one.Index + 1 == words.Count || words[one.Index + 1].StartsWith('-')));
-        return places.Select(one => new ProgramStart([.. words.Skip(one.Index + 1)], variables)).FirstOrDefault();
+        return places.Select(one => new ProgramStart([.. words.Skip(one.Index + 1)], variables)
+        {
+            Launch = [.. words.Take(one.Index + 1)],
+        }).FirstOrDefault();
     }
 
     /// <summary>Returns the flags by name. A value follows an equals sign, or is the next word.</summary>
@@ -54,11 +63,20 @@ internal sealed record ProgramStart(IReadOnlyList<string> Arguments, IReadOnlyDi
             return "";
         }
 
-        var whole = Clean(path.StartsWith('/') ? path : $"{WorkingDirectory}/{path}");
+        return Outside(path) is { Length: > 0 } mounted ? mounted : Inside(path);
+    }
+
+    /// <summary>Returns the absolute path, as the program sees it.</summary>
+    public string Inside(string path) => Clean(path.StartsWith('/') ? path : $"{WorkingDirectory}/{path}");
+
+    /// <summary>Returns where a mount has the path; empty if it is not the machine's, and null without one.</summary>
+    public string? Outside(string path)
+    {
+        var whole = Inside(path);
         return Mounts.Select(static one => (Inside: Clean(one.Inside), one.Outside))
             .Where(one => $"{whole}/".StartsWith($"{one.Inside}/", StringComparison.Ordinal))
             .OrderByDescending(static one => one.Inside.Length)
-            .Select(one => Clean(one.Outside + whole[one.Inside.Length..])).FirstOrDefault(whole);
+            .Select(one => one.Outside is "" ? "" : Clean(one.Outside + whole[one.Inside.Length..])).FirstOrDefault();
     }
 
     private static string Clean(string path) =>

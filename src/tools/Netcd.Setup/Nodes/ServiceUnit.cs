@@ -10,6 +10,12 @@ internal static class ServiceUnit
         "/lib/systemd/system",
     ];
 
+    // These run the program with the machine's own files.
+    private static readonly string[] Wrappers = ["exec", "env", "nice", "ionice", "chrt", "taskset", "numactl"];
+
+    private static readonly string[] OwnFiles =
+        ["RootDirectory", "RootImage", "BindPaths", "TemporaryFileSystem", "NetworkNamespacePath"];
+
     /// <summary>Returns null if the unit of that name is missing or masked.</summary>
     public static (string Path, ProgramStart Start)? Read(NodeFiles files, string program)
     {
@@ -51,6 +57,9 @@ internal static class ServiceUnit
         return (unit, start with
         {
             WorkingDirectory = folder,
+            Doubt = OwnFiles.FirstOrDefault(key => All(key).Count > 0) is { } setting ? $"its unit has {setting}"
+                : !IsDirect(start.Launch, files) ? $"its unit starts {program} through a script or another program"
+                : "",
             User = All("User").LastOrDefault(""),
             UnitFiles = [unit, .. dropIns, .. All("EnvironmentFile").Select(static path => path.TrimStart('-'))],
         });
@@ -67,6 +76,12 @@ internal static class ServiceUnit
 
         return variables;
     }
+
+    // Kubespray's /usr/local/bin/etcd can be a script that runs Docker.
+    private static bool IsDirect(IReadOnlyList<string> launch, NodeFiles files) =>
+        launch is [.., var program] && !files.IsScript(program) && launch.SkipLast(1).All(static word =>
+            word is ['-' or (>= '0' and <= '9'), ..] || word.Contains('=')
+            || Wrappers.Contains(Path.GetFileName(word)));
 
     // A backslash at the end of a line joins it with the next one.
     private static IEnumerable<KeyValuePair<string, string>> Assignments(string text, string joint = " ") => string

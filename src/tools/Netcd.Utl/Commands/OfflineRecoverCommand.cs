@@ -160,7 +160,7 @@ internal static class OfflineRecoverCommand
             others.OrderBy(static one => one.IsLearner).ThenBy(static one => one.Name, StringComparer.Ordinal)
                 .Select(one => commands.For(log.ClusterId).Etcdctl(CommandText.MemberAdd(one)))
                 .Select(line => node?.Control.Pasted(line) ?? line));
-        console.Show(node?.ToStart($"Under {node.Control.Layout}, this starts {self}:") ?? []);
+        console.Show(node?.ToStartRecovered(log.ClusterId, self.Listed) ?? []);
     }
 
     private static void ShowPlan(ProgramConsole console, Census census, SurvivorFiles files, RecoveredMember trial)

@@ -106,7 +106,7 @@ public sealed class DirectoryRuleTests
     {
         var next = DirectoryDoctor.Judge(Refused(ObstacleKind.DamagedLog)).Findings[0].Next;
         Assert.Equal("etcdctl member replace a1 --expect-cluster=c0", next[0].Command);
-        Assert.Equal("etcdctl recover", next[1].Command);
+        Assert.Equal("etcdctl recover --expect-cluster=c0", next[1].Command);
         Assert.Equal("etcdutl salvage --data-dir='/var/my data' --out=salvaged.db", next[2].Command);
     }
 

@@ -63,7 +63,7 @@ public sealed class NodeSearchTests : IDisposable
     [Theory]
     [InlineData(Manifest)]
     [InlineData("/etc/kubernetes/manifests/etcd.manifest")]
-    [InlineData(NodeSearch.StoppedManifest)]
+    [InlineData("/etc/kubernetes/etcd.yaml.stopped")]
     public void A_pod_comes_before_the_unit_of_a_package(string path)
     {
         Write(Unit, "[Service]\nExecStart=/usr/bin/etcd --data-dir=/old");
@@ -112,10 +112,102 @@ public sealed class NodeSearchTests : IDisposable
             $"{Manifest} {error}", Assert.Throws<NodeException>(() => new NodeSearch(Files).Read(Manifest)).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("ExecStart=/usr/bin/etcd", "")]
+    [InlineData("ExecStart=/usr/bin/ionice -c2 -n 0 /usr/bin/etcd", "")]
+    [InlineData("ExecStart=/bin/bash -c \"GOMAXPROCS=2 exec /usr/bin/etcd --name=a\"", "")]
+    [InlineData("ExecStart=/usr/bin/docker run -v /srv:/var/lib/etcd coreos/image etcd --data-dir=/var/lib/etcd", "another program")]
+    [InlineData("ExecStart=/usr/bin/podman start --attach member", "another program")]
+    [InlineData("ExecStart=/usr/local/bin/etcd", "a script")]
+    [InlineData("ExecStart=/usr/bin/etcd\nBindPaths=/srv:/var/lib/etcd", "BindPaths")]
+    public void Only_a_unit_that_runs_the_program_itself_is_recognized(string lines, string doubt)
+    {
+        Write("/usr/local/bin/etcd", "#!/bin/bash\ndocker run");
+        Write(Unit, $"[Service]\n{lines}");
+        AssertDoubt(doubt, new NodeSearch(Files).Find()!);
+
+        Write("/etc/etcd.env", "ETCD_NAME=etcd1\nETCD_DATA_DIR=/var/lib/etcd");
+        AssertDoubt("does not run it with", new NodeSearch(Files).Find()!);
+
+        Write(Unit, $"[Service]\nEnvironmentFile=/etc/etcd.env\n{lines}");
+        AssertDoubt(doubt, new NodeSearch(Files).Find()!);
+    }
+
+    [Theory]
+    [InlineData(Manifest, "", "", "")]
+    [InlineData("/etc/kubernetes/manifests/store.json", "", "", "")]
+    [InlineData("/etc/kubernetes/etcd.yaml", "", "", "does not read")]
+    [InlineData("/etc/kubelet.d/etcd.yaml", "", "", "does not read")]
+    [InlineData("/etc/kubernetes/manifests/.etcd.yaml", "", "", "does not read")]
+    [InlineData(Manifest, "kind: Pod", "kind: Template", "no manifest of a pod")]
+    [InlineData(Manifest, "hostNetwork: true", "hostNetwork: false", "a network of its own")]
+    [InlineData(Manifest, "hostPath: {path: /mnt/disk}", "emptyDir: {}", "hostPath")]
+    [InlineData(Manifest, "=/data", "=/elsewhere", "hostPath")]
+    public void Only_a_pod_that_the_kubelet_runs_on_files_of_the_machine_is_recognized(string path, string old, string other, string doubt)
+    {
+        var pod = Pod("command: [etcd, --data-dir=/data]");
+        Write(path, old is "" ? pod : pod.Replace(old, other, StringComparison.Ordinal));
+
+        AssertDoubt(doubt, new NodeSearch(Files).Read(path));
+    }
+
+    [Fact]
+    public void Only_files_with_the_same_pod_are_copies()
+    {
+        var pod = Pod("command: [etcd, --data-dir=/data]");
+        Write(Manifest, pod);
+        Write("/etc/kubernetes/manifests/backup", pod);
+        Write("/etc/kubernetes/manifests/.etcd.yaml.swp", pod);
+        Write("/etc/kubernetes/manifests/etcd.yaml.rej", "spec: [");
+        Write("/etc/kubernetes/manifests/etcd.txt", pod.Replace("kind: Pod", "", StringComparison.Ordinal));
+        Write("/etc/kubernetes/etcd.yaml.stopped", pod.Replace("/mnt/disk", "/mnt/old", StringComparison.Ordinal));
+        var member = new NodeSearch(Files).Find()!;
+        Assert.Equal((Manifest, "/etc/kubernetes/manifests/backup", ""), (member.Source, Assert.Single(member.Copies), member.Doubt));
+
+        Write("/etc/kubernetes/manifests/backup", pod.Replace("/mnt/disk", "/mnt/old", StringComparison.Ordinal));
+        AssertDoubt("another data directory", new NodeSearch(Files).Read(Manifest));
+
+        Write("/var/lib/kubelet/config.yaml", "staticPodPath: /etc/kubelet.d/");
+        AssertDoubt("from /etc/kubelet.d", new NodeSearch(Files).Read(Manifest));
+    }
+
+    [Theory]
+    [InlineData("/var/lib/k0s/pki/etcd/server.crt")]
+    [InlineData("/etc/kubernetes/ssl/kube-ca.pem")]
+    public void The_unit_of_a_package_beside_k0s_or_RKE1_is_no_member(string sign)
+    {
+        Write(Unit, "[Service]\nExecStart=/usr/bin/etcd");
+        Write(sign, "");
+
+        Assert.Empty(new NodeSearch(Files).FindAll());
+    }
+
+    [Theory]
+    [InlineData("command:\n    - etcd\n    - --data-dir=/data\n    - --name=old\n    - -initial-cluster-state=new", true)]
+    [InlineData("command:\n    - etcd\n    - --data-dir=/data\n    - '--name=old'", false)]
+    [InlineData("command:\n    - etcd\n    - --data-dir=/data\n    - --name\n    - old", false)]
+    [InlineData("command: [etcd, --data-dir=/data]", false)]
+    public void The_flags_of_a_joining_member_are_written_only_if_the_result_has_them(string command, bool isWritten)
+    {
+        Write(Manifest, Pod(command));
+
+        var text = JoinSettings.Edit(new NodeSearch(Files).Find()!, Files, [("name", "cp9"), ("initial-cluster-state", "existing")]);
+
+        Write(Manifest, text ?? Pod(command));
+        Assert.Equal((isWritten, isWritten), (text is not null, new NodeSearch(Files).Find() is { Name: "cp9", Joins: true }));
+    }
+
     public void Dispose() => _root.Dispose();
 
+    private static void AssertDoubt(string doubt, NodeMember member) =>
+        Assert.True(doubt is "" ? member.Doubt is "" : member.Doubt.Contains(doubt, StringComparison.Ordinal), member.Doubt);
+
     private static string Pod(string command) => $$"""
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: etcd, namespace: kube-system}
         spec:
+          hostNetwork: true
           containers:
           - name: sidecar
             command: [backup, --name=other]

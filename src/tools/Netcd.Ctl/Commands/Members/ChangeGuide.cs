@@ -4,6 +4,7 @@ using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Commands.Nodes;
 using Netcd.Disk;
+using Netcd.Doctor.Observed;
 using Netcd.Live.Membership;
 using Netcd.Setup;
 using Netcd.Setup.Folders;
@@ -41,7 +42,7 @@ internal sealed class ChangeGuide(ProgramConsole console, NodeCommands? node) : 
             "entries");
     }
 
-    public void AskToStart(ulong id, NewMember member, string initialCluster)
+    public void AskToStart(ulong cluster, ulong id, NewMember member, string initialCluster)
     {
         if (!TryPrepareFolder(member, initialCluster))
         {
@@ -53,7 +54,8 @@ internal sealed class ChangeGuide(ProgramConsole console, NodeCommands? node) : 
             console.WriteLine($"ETCD_INITIAL_CLUSTER={Quote(initialCluster)}");
             console.WriteLine($"ETCD_INITIAL_ADVERTISE_PEER_URLS={Quote(string.Join(',', member.PeerUrls))}");
             console.WriteLine("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
-            console.Show(node?.ToJoin(id, member.Name, member.PeerUrls, initialCluster) ?? []);
+            var listed = new ListedMember($"{id:x}", member.Name, member.PeerUrls, [], IsLearner: true);
+            console.Show(node?.ToJoin($"{cluster:x}", listed, initialCluster) ?? []);
         }
 
         console.WriteLine();

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
+using Netcd.Commands.Files;
 using Netcd.Commands.Nodes;
 using Netcd.Ctl.Nodes;
 using Netcd.Ctl.Session;
@@ -63,12 +64,12 @@ internal sealed class MemberSession(Invocation invocation, CommandSession sessio
             }
             catch (MembershipException problem)
             {
-                var text = VisibleText.Of(problem.Message);
-                throw new ExitException(ExitCodes.Error, node?.Fit(text) ?? text);
+                throw new ExitException(ExitCodes.Error, VisibleText.Of(problem.Message));
             }
-            catch (ExitException exit) when (node is not null && exit is { HasMessage: true, Code: ExitCodes.Error })
+            catch (ObjectionException refusal) when (node is not null)
             {
-                throw new ExitException(exit.Code, node.Fit(exit.Message));
+                throw new ObjectionException(
+                    refusal.Objection with { Remedies = node.Control.FitAll(refusal.Objection.Remedies) });
             }
         });
 

@@ -23,10 +23,12 @@ internal sealed class ReclaimAdvice(CommandText commands, ReclaimPlan plan, stri
 
     public IReadOnlyList<Remedy> For(ReclaimResult? result) =>
         result?.Obstacle is { } obstacle
-            ? [.. For(obstacle).Concat(Stopgap(obstacle, result.Cluster)).Select(Fit)]
+            ? Fit([.. For(obstacle), .. Stopgap(obstacle, result.Cluster)])
             : [];
 
-    private Remedy Fit(Remedy step) => commands.Control?.Fit(step) ?? step;
+    private IReadOnlyList<Remedy> Fit(IReadOnlyList<Remedy> steps) => commands.Control?.FitAll(steps) ?? steps;
+
+    private static ListedMember Listed(MemberSpace member) => new($"{member.Id:x}", $"{member}", [], [], false);
 
     private static string RaiseQuota(ReclaimObstacle obstacle) =>
         "restart the members one by one with a higher quota, such as --quota-backend-bytes="
@@ -54,7 +56,8 @@ internal sealed class ReclaimAdvice(CommandText commands, ReclaimPlan plan, stri
         [
             .. obstacle.Members.Select(member => new Remedy(
                 $"Stop {member}, run this on the same machine, with its --wal-dir if it has one, and start it again.",
-                $"etcdutl defrag --data-dir=DIRECTORY{CommandText.Expect(commands.ClusterId, $"{member.Id:x}")}")),
+                $"etcdutl defrag --data-dir=DIRECTORY{CommandText.Expect(commands.ClusterId, $"{member.Id:x}")}")
+                .Stops(commands.ClusterId, Listed(member)).Starts(commands.ClusterId, Listed(member))),
             .. obstacle.Members.Select(member => Remove($"Or remove {member}, and add it again later.", member)),
             Again,
         ],

@@ -219,19 +219,15 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     {
         // Members without data may found an empty cluster as soon as no survivor tells them of the old one.
         var best = census.Ranking[0];
-        var lost = Phrases.List(census.Members.Except(census.Survivors));
-        var node = session.Node;
-        string[] stop = node is null ? [] : [node.Control.Pasted(node.Control.Stop)];
-        Console.Instruct(
-            $"First turn off the automatic restarts of {lost}."
-            + (node is null ? "" : $" Under {node.Control.Layout}, this stops a member on its machine:"),
-            stop);
-        var running = census.Survivors.Where(static one => one.Runs).ToList();
-        if (running.Count > 0)
+        var (node, lost) = (session.Node, census.Members.Except(census.Survivors).ToList());
+        IEnumerable<Remedy> Stop(IEnumerable<MemberFate> members) => node?.Control.Legend(
+            members.Select(one => new MemberStep(IsStart: false, census.ClusterId, one.Listed))) ?? [];
+        Console.Instruct($"First turn off the automatic restarts of {Phrases.List(lost)}.");
+        Console.Show(Stop(lost));
+        if (census.Survivors.Where(static one => one.Runs).ToList() is [_, ..] running)
         {
             Console.Say($"Stop {string.Join(", ", running)} now, and keep the lost members stopped.");
-            Array.ForEach(stop, line => Console.WriteLine($"  {VisibleText.Of(line)}"));
-            Console.Flush();
+            Console.Show(Stop(running));
         }
 
         if (work is null)
@@ -244,7 +240,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
                 + (files is null ? " with its data directory, and with its --wal-dir if it has one. " : ". ")
                 + "Then start it with its usual settings.",
                 node?.Control.Pasted(line) ?? line);
-            Console.Show(node?.ToStart($"This starts {best}:") ?? []);
+            Console.Show(node?.ToStartRecovered(census.ClusterId, best.Listed) ?? []);
             return;
         }
 
@@ -265,7 +261,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         Console.Instruct(
             $"Start {best} now, with its usual settings. But if a lost member has come back in the meantime, it may "
             + "have newer writes: then press Ctrl-C first, and run this command again.");
-        Console.Show(node?.ToStart($"This starts {best}:") ?? []);
+        Console.Show(node?.ToStartRecovered(census.ClusterId, best.Listed) ?? []);
     }
 
     // Only the trial tells the exact revision to which the log leads.

@@ -16,7 +16,7 @@ namespace Netcd.Ctl.Session;
 /// Makes sure that a command reaches the cluster that was meant. It asks the endpoints only if the command line names
 /// a cluster twice, or if a command that changes something has several endpoints.
 /// </summary>
-internal sealed class ClusterCheck(Invocation invocation, EtcdClientOptions options)
+internal sealed class TargetCheck(Invocation invocation, EtcdClientOptions options)
 {
     public const string Help = $"--{ExpectFlags.Cluster}=ID\tuse only the endpoints of the cluster with this ID";
 

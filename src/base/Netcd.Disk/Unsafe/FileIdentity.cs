@@ -1,0 +1,12 @@
+namespace Netcd.Disk.Unsafe;
+
+/// <summary>Tells whether two paths lead to one file, also through links and mounts.</summary>
+public static class FileIdentity
+{
+    /// <summary>False also if one of them is missing.</summary>
+    public static bool AreSame(string one, string other) => FileStatus.AreSame(one, other) == true;
+
+    /// <summary>Whether the first path leads to an undeleted file, and the second to another or none.</summary>
+    public static bool Differ(string one, string other) =>
+        FileStatus.AreSame(one, one) == true && !AreSame(one, other);
+}
