@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Client;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
@@ -59,8 +60,9 @@ public sealed class MemberChanger : IAsyncDisposable
             return isSame || !_client.Endpoints.Contains(endpoint)
                 ? isSame
                 : throw new MembershipException(
-                    $"{endpoint} is of cluster {list.Header.ClusterId:x}, but this is the recovery of {cluster:x}. "
-                    + "Leave that endpoint out, or add the members to its cluster with etcdctl member add");
+                    $"{EndpointSecrets.Hide(endpoint)} is of cluster {list.Header.ClusterId:x}, but this is the "
+                    + $"recovery of {cluster:x}. Leave that endpoint out, or add the members to its cluster with "
+                    + "etcdctl member add");
         }
     }
 

@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Client;
 using Netcd.Proto.EtcdServer;
 
@@ -52,7 +53,7 @@ internal sealed class MemberPoll(MemberLinks links)
     }
 
     private static MembershipException Denial(string endpoint, string reason) =>
-        new($"{endpoint}: {reason}. Run this as a user with the role root");
+        new($"{EndpointSecrets.Hide(endpoint)}: {reason}. Run this as a user with the role root");
 
     private async Task<(string Endpoint, MemberListResponse List)> ListAsync(
         IReadOnlyList<string> endpoints, Func<string, MemberListResponse, bool> accepts, CancellationToken cancellation)
@@ -73,7 +74,7 @@ internal sealed class MemberPoll(MemberLinks links)
 
             var reason = problem is null ? "it has other members" : MemberLinks.TextOf(problem);
             denial ??= problem is not null && MemberLinks.IsDenial(problem) ? Denial(endpoint, reason) : null;
-            problems.Add($"{endpoint}: {reason}");
+            problems.Add($"{EndpointSecrets.Hide(endpoint)}: {reason}");
         }
 
         cancellation.ThrowIfCancellationRequested();

@@ -16,6 +16,8 @@ internal static class MetricsFlag
 
     public static MetricsAddresses Read(Invocation invocation) =>
         invocation.List(Name) is var urls && urls.FirstOrDefault(url => !MetricsAddresses.IsValid(url)) is { } bad
-            ? throw Arguments.Bad($"--{Name} takes URLs such as http://HOST:2381, not \"{VisibleText.Of(bad)}\"")
+            ? throw Arguments.Bad($"--{Name} takes URLs such as http://HOST:2381, not \"{Shown(bad)}\"")
             : new MetricsAddresses(urls);
+
+    private static string Shown(string url) => VisibleText.Of(EndpointSecrets.Hide(url));
 }
