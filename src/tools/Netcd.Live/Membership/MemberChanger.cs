@@ -95,9 +95,8 @@ public sealed class MemberChanger : IAsyncDisposable
         // The alarm of a member outlives it.
         if (roll.Members.Any(static one => one.Status?.Errors.Any(IsAlarm) == true))
         {
-            _guide.Say(
-                "An alarm is still raised, and blocks writes. If its cause is gone, run "
-                + roll.Etcdctl("alarm disarm"));
+            _guide.Say("An alarm is still raised, and blocks writes. If its cause is gone, run");
+            _guide.Say(roll.Etcdctl("alarm disarm"));
         }
 
         static bool IsAlarm(string error) => error.Contains("alarm:", StringComparison.Ordinal);
