@@ -9,6 +9,7 @@ from terminal import Command
 from tired_operator import Operator, Stopped
 
 ATTEMPTS_MAX = 12
+REMOVE = r"sign of that from (m-\d).*(etcdctl member remove \w+ --expect-cluster=\w+)"
 
 
 class Recovering(Operator):
@@ -161,7 +162,7 @@ class Recovering(Operator):
 
     def replace(self, line):
         """As the manual says for several members that are down: removes all but one, and adds them last."""
-        while found := re.search(r"sign of that from (m-\d).*(etcdctl member remove \w+ --expect-cluster=\w+)", text := self.finish(line)):
+        while found := re.search(REMOVE, text := self.finish(line)):
             until(lambda: Command(self.stage, found[2]).succeeds(), 30)
             self.removed.append(self.stage[found[1]])
         while self.removed and not text:

@@ -13,6 +13,7 @@ STOP = r"Stop ([^.]*) now"
 OFFLINE = r"On the machine of (m-\d), run this[^«]*Then start it[^«]*«([^»]*)»"
 START = r"Start (m-\d) now, with its usual settings"
 JOIN = r"Start (m-\d) now(?::|, on an empty)[^«]*((?:«[^»]*» ?)*«(?:ssh|ETCD_INITIAL_CLUSTER_STATE)[^»]*»)"
+DISARM = r"If its cause is gone, run (etcdctl alarm disarm --expect-cluster=[0-9a-f]+)"
 PLAN = r"Plan: 1\. (You|Recover)"
 
 
@@ -70,7 +71,7 @@ class Operator:
                     self.join(self.stage[found[1]], re.findall("«([^»]*)»", found[2]), "any wal-dir" in guide.text)
             if not guide.succeeds():
                 return guide.text
-            for disarm in re.findall("If its cause is gone, run (etcdctl alarm disarm --expect-cluster=[0-9a-f]+)", guide.text):
+            for disarm in re.findall(DISARM, guide.text):
                 self.must(Command(self.stage, disarm))
             return None
         except Stopped as stopped:
