@@ -8,6 +8,7 @@ from judge import Fault, Judge
 from lost_member import Replacing, Rotating
 from lost_quorum import Recovering
 from lost_volumes import WithChart
+from on_node import RecoveringOnNode, ReplacingOnNode
 from scenario import Scenario
 from stage import Stage, need
 from tired_operator import Stopped
@@ -20,9 +21,15 @@ def drill(stage):
     scenario, judge = stage.scenario, Judge(stage)
     world = World(stage, judge)
     stage.found()
+    if scenario.installer:
+        judge.watch_events()
     world.strike()
     jobs = {"recover": Recovering, "replace": Replacing, "certs": Rotating}
+    if scenario.installer:
+        jobs = {"recover": RecoveringOnNode, "replace": ReplacingOnNode}
     (WithChart if scenario.layout == "chart" else jobs[scenario.job])(stage, judge, world).run()
+    if scenario.installer:
+        judge.check_events("the drill", with_keys=True)
     confirmed = judge.check_cluster()
     transcript = " ".join((stage.logs / "transcript").read_text().split())
     need(scenario.must_print in transcript, f"reach the advice '{scenario.must_print}'")

@@ -23,6 +23,9 @@ class Judge:
         self.given_up = set()
         self.values = {VALUE}
 
+        # The second cluster before the incident, if there is one.
+        self.event_files, self.event_keys = {}, {}
+
     def write(self, machine, prefix, count=3):
         for number in range(count):
             key = f"drill/{prefix}/{number:02}"
@@ -41,6 +44,38 @@ class Judge:
         """The operator has chosen the history of this member, and was told that clients have seen higher revisions."""
         header = need(until(lambda: self.stage.serves(machine)), f"read at {machine}")["header"]
         self.revision, self.term = header["revision"], header["raft_term"]
+
+    def watch_events(self):
+        for one in self.stage.machines:
+            need(until(lambda one=one: self.stage.ask(one.events, "put", f"event/{one}", VALUE)), "write an event")
+        self.event_keys, self.event_files = self.read_events(), self.describe_events()
+
+    def describe_events(self):
+        return {name: value for one in self.stage.machines for name, value in one.describe_events().items()}
+
+    def read_events(self):
+        """What each member of the second cluster answers. Its term may rise with the incident."""
+        def ask(one, *arguments):
+            if answer := until(lambda: self.stage.ask(one.events, *arguments, seconds=5), 30):
+                return answer
+            raise Fault(f"the second cluster does not answer {arguments} on {one}")
+
+        found = {}
+        for one in self.stage.machines:
+            read = ask(one, "get", "--prefix", "")
+            found[f"its keys on {one}"] = read.get("kvs"), read["header"]["revision"], read["header"]["cluster_id"]
+            found[f"its members on {one}"] = sorted(ask(one, "member", "list")["members"], key=lambda row: row["ID"])
+        return found
+
+    def check_events(self, cause, with_keys=False):
+        """Keys need a quorum, which the incident may cost the second cluster too."""
+        def compare(before, now):
+            if changed := sorted(name for name in before | now if before.get(name) != now.get(name)):
+                raise Fault(f"the second cluster has changed after {cause}: {changed}")
+
+        compare(self.event_files, self.describe_events())
+        if with_keys:
+            compare(self.event_keys, self.read_events())
 
     def check_keys(self, found):
         """Returns the number of writes whose loss was confirmed."""

@@ -25,7 +25,7 @@ class Replacing(Operator):
 
     def replace(self, line):
         if self.errs("forgotten-flag"):
-            Command(self.stage, line).succeeds()
+            self.etcdctl(line).succeeds()
         for _ in range(4):
             until(lambda: all(map(self.stage.serves, self.world.survivors)))
             if (text := self.follow(line)) is None:

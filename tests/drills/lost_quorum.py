@@ -42,7 +42,7 @@ class Recovering(Operator):
         saved = {file: file.read_bytes() for file in self.stage.root.glob("split-*.db")}
         need(len(saved) == len(self.saves), "find the snapshots of both clusters")
         for line in self.saves:
-            Command(self.stage, line).succeeds()
+            self.etcdctl(line).succeeds()
         if replaced := [file.name for file, content in saved.items() if file.read_bytes() != content]:
             raise Fault(f"the repeated advice has replaced {replaced}")
 
@@ -65,7 +65,7 @@ class Recovering(Operator):
         elif found := re.search(r"data of (m-\d), and give up[^:]*: stop ([^«]*)«([^»]*)»[^«]*«([^»]*)»", error):
             if b"drill/early" in self.stage[found[1]].held_bytes():
                 for one in self.named(found[2]):
-                    one.stop()
+                    self.stop(one)
             self.line = found[3] if b"drill/early" in self.stage[found[1]].held_bytes() else found[4]
         elif found := re.search(r"(m-\d) was recovered, but the chosen member is (m-\d)[^«]*«([^»]*)»", error):
             self.stage[found[1]].wipe(with_log="any wal-dir" in error)
@@ -104,13 +104,13 @@ class Recovering(Operator):
         save_recovered, save_former, compare, keep_recovered, keep_former = re.findall("«([^»]*)»", error)
         stage, sides = self.stage, [[one for one in self.world.survivors if one.runs], self.world.lost]
         kept, ended = reversed(sides) if self.scenario.takes_other_way else sides
-        *_, listed = (self.must(Command(stage, line)) for line in (save_recovered, save_former, compare))
+        *_, listed = (self.must(self.etcdctl(line)) for line in (save_recovered, save_former, compare))
         self.saves = [save_recovered, save_former]
         for key in re.findall(r"drill/\S+", listed):
             for pair in need(until(lambda key=key: stage.ask(ended[0], "get", key)), f"read {key}").get("kvs", []):
                 need(stage.ask(kept[0], "put", key, base64.b64decode(pair["value"]), seconds=30), f"copy {key}")
         for one in ended:
-            one.stop()
+            self.stop(one)
         self.line = keep_recovered
         if self.scenario.takes_other_way:
             self.judge.accept_fall(kept[0])
@@ -136,16 +136,17 @@ class Recovering(Operator):
                 self.line += "".join(f" {flag}" for flag in re.findall("«(--survivor[^»]*)»", command.text)
                                      if flag not in self.line)
             if "has no data, stop it" in text and not one.segments:
-                one.stop()
+                self.stop(one)
         return self.line != before
 
     def restore(self, lines, moves_log):
         for one in self.stage.machines:
+            self.stop(one)
             one.wipe(with_log=moves_log)
         for name, line in lines:
             self.must(self.paste(self.stage[name], line))
             self.stage[name].connect("hub")
-            self.stage[name].start()
+            self.start(self.stage[name])
         until(self.stage.is_whole)
 
     def bring_back(self, error):
@@ -153,7 +154,7 @@ class Recovering(Operator):
             self.must(self.paste(self.stage[name], f"{line} --yes"))
         if found := re.search(r"Start ((?:m-\d(?:, | and )?)+)(\.|and nothing is lost)", error):
             for one in self.named(found[1]):
-                one.start()
+                self.start(one)
             for one in self.named(found[1]):
                 self.stage.awaits(one, 30)
         elif found := re.search(r"(?:has lost its data|Replace it): «([^»]*)»", error):
@@ -163,7 +164,7 @@ class Recovering(Operator):
     def replace(self, line):
         """As the manual says for several members that are down: removes all but one, and adds them last."""
         while found := re.search(REMOVE, text := self.finish(line)):
-            until(lambda: Command(self.stage, found[2]).succeeds(), 30)
+            until(lambda: self.etcdctl(found[2]).succeeds(), 30)
             self.removed.append(self.stage[found[1]])
         while self.removed and not text:
             one = self.removed.pop()

@@ -85,6 +85,9 @@ class Machine:
         for path in filter(None, (self.data, with_log and self.wal)):
             shutil.rmtree(path, ignore_errors=True)
 
+    def install(self):
+        """Called before the first start, when the certificates exist."""
+
     def has_served(self):
         """Called when the member is ready."""
 

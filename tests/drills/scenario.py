@@ -6,8 +6,11 @@ from rare_cases import CASES, USUAL
 
 class Scenario:
     def __init__(self, seed):
+        seed, _, self.installer = seed.partition("@")
         pick = random.Random(0 if seed in CASES else int(seed)).choice
         self.layout = pick(["init", "init", "init", "kubeadm", "kubeadm", "http-port", "chart"])
+        if self.installer:
+            self.layout = "kubeadm"
         is_chart = self.layout == "chart"
         self.job = pick(["recover"] * 5 + ["replace"] + ["certs"] * (self.layout == "init"))
         self.server = "netcd" if is_chart else pick(["netcd", "netcd", "go"])
@@ -45,7 +48,8 @@ class Scenario:
 
     def __str__(self):
         comes_back = self.world in ("one-returns", "all-return", "partition") and self.job == "recover"
-        words = [self.job, self.layout, self.server, str(self.size), self.auth and "auth", self.wal_dir and "wal-dir",
+        words = [self.job, f"installed by {self.installer}" if self.installer else self.layout, self.server,
+                 str(self.size), self.auth and "auth", self.wal_dir and "wal-dir",
                  self.world + f"@{self.moment}" * comes_back,
                  self.mistake + f"@{self.interrupted_at}" * (self.mistake == "interruption"),
                  self.job == "recover" and self.behind and f"{self.behind}-behind", self.extra]

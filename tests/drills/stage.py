@@ -7,6 +7,7 @@ import threading
 import time
 from pathlib import Path
 
+from installers import INSTALLERS
 from machines import InitMachine, Machine, Pod, ip
 
 
@@ -39,7 +40,7 @@ class Stage:
         self.plain |= {"PATH": f"/mnt/bin:/mnt/start:{os.environ['PATH']}", "HOME": "/mnt"}
         ip("link set lo up", "link add hub type bridge", "link add island type bridge", "link set hub up",
            "link set island up", "address add 192.0.2.1/24 dev hub")
-        kind = {"init": InitMachine, "chart": Pod}.get(scenario.layout, Machine)
+        kind = INSTALLERS.get(scenario.installer) or {"init": InitMachine, "chart": Pod}.get(scenario.layout, Machine)
         self.machines = [kind(self, number) for number in range(scenario.size)]
         self.credentials = {} if scenario.layout == "http-port" else {
             f"ETCDCTL_{name}": f"{self.folder}/admin/{file}"
@@ -63,6 +64,7 @@ class Stage:
             with open(self.folder / one.name / "etcd.yaml", "a") as file:
                 file.write(f"wal-dir: {one.wal}\n" if one.wal else "")
             self.copy(self.folder / one.name, self.root / "etc")
+            one.install()
             one.start()
         threading.Thread(target=self.supervise, daemon=True).start()
         for one in self.machines:

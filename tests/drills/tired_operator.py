@@ -9,12 +9,14 @@ import time
 from judge import Fault
 from terminal import Command
 
+TURN_OFF = r"First turn off the automatic restarts of ([^.]*)\."
 STOP = r"Stop ([^.]*) now"
 OFFLINE = r"On the machine of (m-\d), run this[^«]*Then start it[^«]*«([^»]*)»"
 START = r"Start (m-\d) now, with its usual settings"
 JOIN = r"Start (m-\d) now(?::|, on an empty)[^«]*((?:«[^»]*» ?)*«(?:ssh|ETCD_INITIAL_CLUSTER_STATE)[^»]*»)"
 DISARM = r"If its cause is gone, run (etcdctl alarm disarm --expect-cluster=[0-9a-f]+)"
 PLAN = r"Plan: 1\. (You|Recover)"
+INSTRUCTIONS = [PLAN, TURN_OFF, STOP, OFFLINE, START, JOIN, "Error: "]
 
 
 class Stopped(Exception):
@@ -45,6 +47,18 @@ class Operator:
         log = f" --wal-dir={machine.wal}" if machine.wal and knows_log else ""
         return Command(self.stage, line.replace("=DIR", f"={machine.data}{log}"), machine)
 
+    def etcdctl(self, line):
+        return Command(self.stage, line)
+
+    def turn_off(self, machines):
+        """Without a command to paste, the operator overlooks this step."""
+
+    def stop(self, machine):
+        machine.stop()
+
+    def start(self, machine):
+        machine.start()
+
     def must(self, command):
         if not command.succeeds():
             raise Stopped(command.text)
@@ -52,15 +66,17 @@ class Operator:
 
     def follow(self, line):
         """Runs a command that gives instructions while it waits. Returns None, or the text of a failure."""
-        guide = Command(self.stage, f"{line} --yes")
+        guide = self.etcdctl(f"{line} --yes")
         try:
-            while (found := guide.expect([PLAN, STOP, OFFLINE, START, JOIN, "Error: "])) and found[0] != "Error: ":
+            while (found := guide.expect(INSTRUCTIONS)) and found[0] != "Error: ":
                 if found.re.pattern == PLAN:
                     self.judge.given_up |= set(re.findall(r"(m-\d): lost", guide.text))
                     self.reach("planned")
+                elif found.re.pattern == TURN_OFF:
+                    self.turn_off(self.named(found[1]))
                 elif found.re.pattern == STOP:
                     for one in self.named(found[1]):
-                        one.stop()
+                        self.stop(one)
                 elif found.re.pattern == OFFLINE:
                     self.reach("stopped")
                     self.start_recovered(self.recover_files(self.stage[found[1]], found[2]), guide)
@@ -72,7 +88,7 @@ class Operator:
             if not guide.succeeds():
                 return guide.text
             for disarm in re.findall(DISARM, guide.text):
-                self.must(Command(self.stage, disarm))
+                self.must(self.etcdctl(disarm))
             return None
         except Stopped as stopped:
             guide.kill()
@@ -104,7 +120,7 @@ class Operator:
         if self.scenario.server == "go" and guide and guide.process.poll() is not None:
             raise Stopped(guide.text)
         logged = machine.log.stat().st_size
-        machine.start()
+        self.start(machine)
         if not self.stage.awaits(machine):
             log = machine.log.read_bytes()[logged:].decode()
             if not (undo := re.search(r'etcdutl recover --undo[^"\\\n]*', log)):
@@ -114,15 +130,18 @@ class Operator:
 
     def join(self, machine, lines, moves_log):
         self.reach("added")
-        machine.wipe(with_log=moves_log)
+        self.make_room(machine, lines, moves_log)
         machine.connect("hub")
-        machine.settings = dict(shlex.split(line)[0].split("=", 1) for line in lines if line.startswith("ETCD_"))
-        self.deliver(lines)
-        machine.start()
+        self.start(machine)
         # Its first attempt may fail while the network still takes the machine for unreachable.
         machine.is_supervised = True
         self.stage.note(f"started {machine} without data")
         self.reach("joined")
+
+    def make_room(self, machine, lines, moves_log):
+        machine.wipe(with_log=moves_log)
+        machine.settings = dict(shlex.split(line)[0].split("=", 1) for line in lines if line.startswith("ETCD_"))
+        self.deliver(lines)
 
     def deliver(self, lines):
         for *_, source, target in (shlex.split(line) for line in lines if line.startswith("rsync")):
