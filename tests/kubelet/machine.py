@@ -11,7 +11,8 @@ class FaultError(Exception):
 
 
 class Machine:
-    def __init__(self, system, folder):
+    def __init__(self, system, folder, is_emulated):
+        self.uses_kvm = not is_emulated and os.access("/dev/kvm", os.W_OK)
         self.system, self.folder, self.process, self.line, self.boots = system, folder, None, None, 0
         subprocess.run(["qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b", system / "system.img",
                         folder / "disk.qcow2"], check=True)
@@ -19,7 +20,7 @@ class Machine:
     def boot(self):
         self.boots += 1
         (self.folder / "agent").unlink(missing_ok=True)
-        speed = ["-accel", "kvm", "-cpu", "host"] if os.access("/dev/kvm", os.W_OK) else [
+        speed = ["-accel", "kvm", "-cpu", "host"] if self.uses_kvm else [
             "-accel", "tcg,thread=multi,tb-size=1024", "-cpu", "Westmere"]
         self.process = subprocess.Popen(
             ["qemu-system-x86_64", *speed, "-smp", "2", "-m", "3072", "-nic", "none", "-display", "none", "-no-reboot",

@@ -9,40 +9,34 @@ public static class EndpointClusters
     // A member that hangs must not hold up every command, once another member has listed its URL.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Returns the ID of the cluster in hexadecimal digits, for each endpoint that has told it.</summary>
+    /// <summary>Returns the answers in the order of the endpoints.</summary>
     /// <param name="options">The endpoints and the credentials.</param>
     /// <param name="timeout">The time limit of a call.</param>
     /// <param name="waitsForAll">Whether to wait also for endpoints that an answer has listed.</param>
     /// <param name="cancellation">Stops the questions.</param>
-    public static async Task<IReadOnlyDictionary<string, string>> AskAsync(
+    public static async Task<IReadOnlyList<EndpointCluster>> AskAsync(
         EtcdClientOptions options, TimeSpan timeout, bool waitsForAll, CancellationToken cancellation)
     {
         await using var links = new MemberLinks(options, timeout, static _ => null);
         using var unneeded = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var open = options.Endpoints.Distinct().ToList();
-        var (found, listed) = (new Dictionary<string, string>(StringComparer.Ordinal), new HashSet<string>());
-        await foreach (var one in Task.WhenEach(open.ConvertAll(one => AskAsync(links, one, unneeded.Token))))
+        var (asked, listed) = (open.ConvertAll(one => AskAsync(links, one, unneeded.Token)), new HashSet<string>());
+        await foreach (var one in Task.WhenEach(asked))
         {
-            var (endpoint, cluster, urls) = await one;
-            open.Remove(endpoint);
-            listed.UnionWith(urls.Select(EndpointText.Address));
-            if (cluster != 0)
-            {
-                found[endpoint] = $"{cluster:x}";
-            }
-
-            if (!waitsForAll && found.Count > 0 && open.Select(EndpointText.Address).All(listed.Contains))
+            var answer = await one;
+            open.Remove(answer.Endpoint);
+            listed.UnionWith(answer.Addresses);
+            if (!waitsForAll && listed.Count > 0 && open.Select(EndpointText.Address).All(listed.Contains))
             {
                 unneeded.CancelAfter(Grace);
             }
         }
 
         cancellation.ThrowIfCancellationRequested();
-        return found;
+        return await Task.WhenAll(asked);
     }
 
-    private static async Task<(string, ulong, IEnumerable<string>)> AskAsync(
-        MemberLinks links, string endpoint, CancellationToken unneeded)
+    private static async Task<EndpointCluster> AskAsync(MemberLinks links, string endpoint, CancellationToken unneeded)
     {
         try
         {
@@ -52,7 +46,8 @@ public static class EndpointClusters
                     endpoint, endpoint, client => client.Cluster.MemberListAsync(false, unneeded));
                 if (list.Header is { ClusterId: not 0 and var cluster })
                 {
-                    return (endpoint, cluster, list.Members.SelectMany(static one => one.ClientURLs));
+                    var urls = list.Members.SelectMany(static one => one.ClientURLs);
+                    return new(endpoint, $"{cluster:x}", [.. urls.Select(EndpointText.Address)], "");
                 }
             }
             catch (EtcdException problem) when (problem.Code != Grpc.StatusCode.DeadlineExceeded)
@@ -60,11 +55,14 @@ public static class EndpointClusters
                 // A learner lists no members, and a proxy lists only itself.
             }
 
-            return (endpoint, (await links.StatusAsync(endpoint, endpoint, unneeded)).Header?.ClusterId ?? 0, []);
+            return (await links.StatusAsync(endpoint, endpoint, unneeded)).Header is { ClusterId: not 0 and var id }
+                ? new(endpoint, $"{id:x}", [], "")
+                : new(endpoint, "", [], "its answer has no ID");
         }
         catch (Exception problem) when (MemberLinks.IsFailure(problem) || problem is OperationCanceledException)
         {
-            return (endpoint, 0, []);
+            var reason = problem is OperationCanceledException ? "no answer in time" : MemberLinks.TextOf(problem);
+            return new(endpoint, "", [], reason);
         }
     }
 }

@@ -81,16 +81,19 @@ public sealed class NodeAdviceTests
         Assert.Empty(StepsOf(await host.OkAsync($"{InPlace} {flags}")));
     }
 
-    [Fact]
-    public async Task Data_that_was_restored_for_another_member_is_not_put_in_place()
+    [Theory]
+    [InlineData("true")]
+    [InlineData("systemctl stop etcd; sed -i /PEER_URLS/d /etc/etcd.env")]
+    public async Task Data_that_was_restored_for_another_member_is_not_put_in_place(string change)
     {
         await using var host = await StartAsync("Kubespray");
+        await host.OkAsync(change);
 
         var refused = await host.RunAsync("etcdutl restore --from=saved.db --data-dir=restored --initial-cluster=default=http://localhost:2382 "
             + "--initial-advertise-peer-urls=http://localhost:2382 > /dev/null 2>&1; etcdutl node restore --from=restored");
 
         Assert.Contains("at http://localhost:2382, and not for the member cp1", refused.Error, StringComparison.Ordinal);
-        Assert.Equal("state\nlater\n", await host.OkAsync("etcdctl --node get state"));
+        Assert.Equal("member\n", await host.OkAsync("ls /var/lib/etcd"));
     }
 
     [Fact]
@@ -160,15 +163,33 @@ public sealed class NodeAdviceTests
         await host.OkAsync($"test -e {NodeLayouts.Manifest}; etcdctl --node put a b");
     }
 
-    [Fact]
-    public async Task A_member_without_data_is_not_started_as_a_founder()
+    [Theory]
+    [InlineData("member")]
+    [InlineData("member/wal")]
+    [InlineData("member/wal/*")]
+    public async Task A_member_without_a_log_is_not_started_as_a_founder(string lost)
     {
         await using var host = await StartAsync("static pod");
 
-        var refused = await host.RunAsync("etcdutl node stop; rm -r /var/lib/etcd/member; etcdutl node start");
+        var refused = await host.RunAsync($"stop='etcdutl node stop --node={NodeLayouts.Manifest}'; $stop; $stop; rm -r /var/lib/etcd/{lost}; ${{stop/stop/start}}");
 
         Assert.Contains("founding an empty cluster", refused.Error, StringComparison.Ordinal);
         Assert.Equal("", await host.OkAsync("ls /etc/kubernetes/manifests"));
+    }
+
+    [Fact]
+    public async Task A_join_also_moves_data_that_the_member_has_written_since_the_plan()
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.InstallAsync(host, "Kubespray");
+        await host.WriteAsync("bin/systemctl", "#!/bin/sh\nmv ~/member /var/lib/etcd");
+
+        await host.OkAsync("""
+            chmod +x bin/systemctl; mv /var/lib/etcd/member .
+            etcdutl node join --peer-urls=https://127.0.0.1:2380 --new-member=1 --name=cp1 --initial-cluster=cp1=https://127.0.0.1:2380
+            """);
+
+        Assert.Equal("member.old\n", await host.OkAsync("ls /var/lib/etcd"));
     }
 
     [Fact]

@@ -66,7 +66,7 @@ internal static class NodeLayouts
             [ -e ~/$unit.stop ] || exit 5
             case $1 in
               stop) flock ~/turn rm -f ~/$unit.on; . ~/$unit.stop ;;
-              restart) touch ~/$unit.on ;;
+              start | restart) touch ~/$unit.on ;;
             esac
             """);
         await host.WriteAsync($"{unit}.stop", isPod || layout == "rke2" ? "true" : $"while {end} 2> /dev/null; do sleep 0.2; done");

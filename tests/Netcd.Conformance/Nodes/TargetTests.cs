@@ -91,6 +91,30 @@ public sealed class TargetTests
     }
 
     [Fact]
+    public async Task An_endpoint_of_another_cluster_that_answers_late_is_left_out()
+    {
+        await using var host = await TwoClustersAsync();
+
+        var result = await host.RunAsync($"""
+            kill -STOP $(cat etcd-events.pid); (sleep 3; kill -CONT $(cat etcd-events.pid)) &
+            etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:2383 --command-timeout=2s --expect-cluster={await IdAsync(host)} defrag; wait
+            """);
+
+        Assert.Contains("127.0.0.1:2383 does not tell its cluster", result.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("2383", result.Success, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_recovery_refuses_a_variable_of_another_cluster_also_without_the_files()
+    {
+        await using var host = await TwoClustersAsync();
+
+        var refused = await host.RunAsync($"ETCDCTL_ENDPOINTS=127.0.0.1:2379 etcdctl --node={Events} recover --data-dir=");
+
+        Assert.StartsWith("Error: ETCDCTL_ENDPOINTS names 127.0.0.1:2379", refused.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_printed_revert_changes_only_the_cluster_whose_difference_was_shown()
     {
         await using var host = await TwoClustersAsync();
@@ -115,13 +139,16 @@ public sealed class TargetTests
     public async Task A_command_with_an_ID_refuses_another_cluster_or_member(string line)
     {
         await using var host = await TwoClustersAsync();
-        var id = (await host.OkAsync("etcdctl member list -w json --hex | grep -Po '(?<=cluster_id\":\")\\w+'")).Trim();
+        var id = await IdAsync(host);
 
         var refused = await host.RunAsync(line.Replace("=ID", $"={id}", StringComparison.Ordinal));
 
         Assert.Equal(1, refused.ExitCode);
         Assert.Matches($"this command is for (.* of )?cluster {id}", refused.Error);
     }
+
+    private static async Task<string> IdAsync(NodeHost host) =>
+        (await host.OkAsync("etcdctl member list -w json --hex | grep -Po '(?<=cluster_id\":\")\\w+'")).Trim();
 
     private static IEnumerable<string> CommandsIn(ProcessResult refused) =>
         refused.Error.Split('\n').Where(static line => line.StartsWith("  ", StringComparison.Ordinal)).Select(static line => line[2..]);

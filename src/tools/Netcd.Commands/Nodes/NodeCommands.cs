@@ -41,7 +41,7 @@ public sealed class NodeCommands
 
     /// <summary>Returns null unless a member of this machine keeps its data in the directory.</summary>
     public static NodeCommands? OfDirectory(string directory, ProgramConsole console) =>
-        Of(AllMembers().FirstOrDefault(one => Uses(one, directory)), console);
+        Of(Search(static search => search.FindAll()).FirstOrDefault(one => Uses(one, directory)), console);
 
     /// <summary>Returns the flags that name the files of a member (null: any); null if they are unknown.</summary>
     public string? DataFlagsOf(string? name) =>
@@ -55,11 +55,11 @@ public sealed class NodeCommands
     internal static List<string> PeerUrlsOf(NodeMember member) => [.. member.PeerUrls.Select(NodeAccess.TextOf)];
 
     // A fault in these files costs only the advice.
-    internal static IReadOnlyList<NodeMember> AllMembers()
+    internal static IReadOnlyList<NodeMember> Search(Func<NodeSearch, IReadOnlyList<NodeMember>> find)
     {
         try
         {
-            return new NodeSearch(NodeFiles.OfMachine).FindAll();
+            return find(new NodeSearch(NodeFiles.OfMachine));
         }
         catch (NodeException)
         {

@@ -56,13 +56,14 @@ public static class NodeSteps
     /// <summary>Returns the steps after a restore, if it is or may be for a member of this machine.</summary>
     public static IEnumerable<Remedy> AfterRestore(ProgramConsole console, RestoreOptions restored, bool isNamed)
     {
-        var (all, urls) = (NodeCommands.AllMembers(), restored.InitialAdvertisePeerUrls.Split(','));
+        var all = NodeCommands.Search(static search => search.FindAll());
+        var urls = restored.InitialAdvertisePeerUrls.Split(',');
         var root = Path.GetFullPath(restored.DataDirectory).TrimEnd('/');
 
         // Beside a second cluster, only the restore's own flags tell which one is meant.
         var found = all.FirstOrDefault(one => NodeCommands.Uses(one, root))
             ?? all.FirstOrDefault(one => isNamed && one.Name == restored.Name && urls.Any(one.HasPeerUrl))
-            ?? (all.Count(static one => one.Layout != NodeLayout.Systemd) > 1 || all is [] ? null : all[0]);
+            ?? (NodeCommands.Search(static search => search.FindLikely()) is [var only] ? only : null);
         if (NodeCommands.Of(found, console) is not { Member: var member } node
             || member.DataDirectory.StartsWith($"{root}/", StringComparison.Ordinal)
             || (!NodeCommands.Uses(member, root) && isNamed && restored.Name != member.Name))

@@ -26,19 +26,22 @@ internal sealed class TargetCheck(Invocation invocation, EtcdClientOptions optio
     /// <summary>The cluster that the command is for; empty if nothing has told.</summary>
     public string ClusterId { get; private set; } = "";
 
-    public bool IsNeeded => _command != "recover" && (_expected != "" || NamedMember is not null || MayMix);
+    public bool IsNeeded => _expected != "" || NamedMember is not null || MayMix;
 
     private bool Changes => _command == "console"
         ? invocation.Bool(ClusterConsole.WriteFlag)
         : !CommandText.OnlyReads(_command);
 
     // defrag works on each endpoint, and reclaim and recover have rules of their own for several clusters.
-    private bool MayMix => options.Endpoints.Count > 1 && Changes && _command is not ("defrag" or "reclaim");
+    private bool MayMix =>
+        options.Endpoints.Count > 1 && Changes && _command is not ("defrag" or "reclaim" or "recover");
 
-    // The others send their change to any one endpoint, at once.
-    private bool UsesAllEndpoints => !Changes || invocation.Flags.Find("promote") is { IsChanged: true }
-        || _command is "defrag" or "reclaim" or "console" or "move-leader" or "member replace" or "lock" or "elect"
-            or "lease keep-alive" or "edit" or "check perf" or "check datascale";
+    // These compare the ID in every answer, and wait for members that do not run yet.
+    private bool ComparesIds => _command is "member replace" || invocation.Flags.Find("promote") is { IsChanged: true };
+
+    // These use their endpoints later too. The others send their change to any one endpoint, at once.
+    private bool Lasts => !Changes || _command is "defrag" or "reclaim" or "console" or "move-leader" or "lock"
+        or "elect" or "lease keep-alive" or "edit" or "check perf" or "check datascale";
 
     private bool HasVariable => InheritedFlags.IsInherited(invocation, GlobalFlags.Endpoints);
 
@@ -54,32 +57,31 @@ internal sealed class TargetCheck(Invocation invocation, EtcdClientOptions optio
     /// <summary>Returns the endpoints to use, or ends the command.</summary>
     public async Task<IReadOnlyList<string>> RunAsync()
     {
+        // It compares the IDs itself. A member that has lost its data may answer for another cluster at its own port.
+        if (_command == "recover")
+        {
+            RequireClusterOf(_expected == "" ? NamedMember : null, Array.Empty<string>().ToLookup(static one => one));
+            return options.Endpoints;
+        }
+
         var timeout = invocation.Duration(GlobalFlags.CommandTimeout);
-        var found = await EndpointClusters.AskAsync(
+        var answers = await EndpointClusters.AskAsync(
             options,
             timeout > TimeSpan.Zero && timeout < TimeSpan.FromMinutes(1) ? timeout : TimeSpan.FromMinutes(1),
             waitsForAll: _command is "member replace" or "defrag",
             invocation.Cancellation);
-        var clusters = options.Endpoints.Where(found.ContainsKey).ToLookup(one => found[one]);
+        var clusters = answers.Where(static one => one.ClusterId != "")
+            .ToLookup(static one => one.ClusterId, static one => one.Endpoint);
         if (_expected != "")
         {
-            RequireExpected(clusters);
-        }
-        else if (NamedMember is { } member)
-        {
-            RequireClusterOf(member, clusters);
+            return Keep(answers, _expected);
         }
 
-        if (_expected == "" && MayMix && clusters.Count > 1)
-        {
-            throw Refusal("the endpoints belong to different clusters", clusters.Select(Choice));
-        }
-
-        ClusterId = _expected != "" ? _expected : clusters.Count == 1 ? clusters.First().Key : "";
-        return ClusterId == "" ? options.Endpoints :
-        [
-            .. options.Endpoints.Where(one => found.TryGetValue(one, out var id) ? id == ClusterId : UsesAllEndpoints),
-        ];
+        RequireClusterOf(NamedMember, clusters);
+        return MayMix && clusters.Count > 1
+                ? throw Refusal("the endpoints belong to different clusters", clusters.Select(Choice))
+            : Changes && clusters.Count == 1 ? Keep(answers, clusters.First().Key)
+            : options.Endpoints;
     }
 
     private static string Names(IEnumerable<string> endpoints) =>
@@ -94,33 +96,47 @@ internal sealed class TargetCheck(Invocation invocation, EtcdClientOptions optio
     private (string, string) Choice(IGrouping<string, string> cluster) =>
         ($"For cluster {cluster.Key}, at {Names(cluster)}:", $"{Typed.With(ExpectFlags.Cluster, cluster.Key)}");
 
-    private void RequireExpected(ILookup<string, string> clusters)
+    // An endpoint that is silent now may answer for another cluster later, unless this one lists it.
+    private List<string> Keep(IReadOnlyList<EndpointCluster> answers, string cluster)
     {
-        var others = clusters.Where(one => one.Key != _expected)
-            .Select(static one => $"{Names(one)} is of cluster {one.Key}").ToList();
-        if (!clusters.Contains(_expected))
+        static string Describe(EndpointCluster one) => EndpointText.WithoutCredentials(one.Endpoint)
+            + (one.ClusterId is "" ? $" does not tell its cluster ({one.Problem})" : $" is of cluster {one.ClusterId}");
+        var own = answers.Where(one => one.ClusterId == cluster).ToList();
+        if (own.Count == 0)
         {
-            var reason = others.Count > 0
-                ? string.Join(", and ", others)
-                : $"{Names(options.Endpoints)} does not tell its cluster (etcdctl doctor says why)";
             throw new ExitException(
                 ExitCodes.Error,
                 VisibleText.Of(
-                    $"this command is for cluster {_expected}, but {reason}. Nothing was changed. Give a member of "
-                    + $"that cluster with --{GlobalFlags.Endpoints} or --{NodeFlag.Name}=FILE"));
+                    $"this command is for cluster {cluster}, but {string.Join(", and ", answers.Select(Describe))}. "
+                    + $"Nothing was changed. It needs a member of that cluster in --{GlobalFlags.Endpoints} or "
+                    + $"--{NodeFlag.Name}=FILE"));
         }
 
-        others.ForEach(one => invocation.Console.WriteErrorLine(VisibleText.Of($"Warning: {one}, and is left out.")));
+        var listed = own.SelectMany(static one => one.Addresses).ToHashSet(StringComparer.Ordinal);
+        var kept = answers.Where(one => one.ClusterId == cluster || (one.ClusterId is ""
+            && (ComparesIds || (Lasts && listed.Contains(EndpointText.Address(one.Endpoint)))))).ToList();
+        foreach (var one in answers.Except(kept).Where(one => _expected != "" || _command is "defrag"))
+        {
+            invocation.Console.WriteErrorLine(VisibleText.Of($"Warning: {Describe(one)}, and is left out."));
+        }
+
+        ClusterId = cluster;
+        return kept.ConvertAll(static one => one.Endpoint);
     }
 
-    // Without the IDs of both sides, the ports decide.
-    private void RequireClusterOf(NodeMember member, ILookup<string, string> clusters)
+    // Without the IDs of both sides, the ports decide. doctor must still see a stranger among the members.
+    private void RequireClusterOf(NodeMember? member, ILookup<string, string> clusters)
     {
+        if (member is null)
+        {
+            return;
+        }
+
         var own = StoredIdentity.Read(member.DataDirectory, member.WalDirectory)?.ClusterId;
         var foreign = own is not null && clusters.Count > 0
             ? clusters.Where(one => one.Key != own).SelectMany(static one => one).ToList()
             : [.. options.Endpoints.Where(one => !member.MayServe(one, onAnyHost: true))];
-        if (foreign.Count == 0)
+        if (foreign.Count == 0 || (!Changes && own is not null && clusters.Contains(own)))
         {
             return;
         }

@@ -8,6 +8,8 @@ namespace Netcd.Setup.Nodes;
 /// <param name="Settings">Its flags.</param>
 public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Settings)
 {
+    private const string UsualPeerUrl = "http://localhost:2380";
+
     /// <summary>The API server's <c>--encryption-provider-config</c>; empty if there is none on this machine.</summary>
     public string EncryptionFile { get; init; } = "";
 
@@ -72,11 +74,12 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
 
     internal string DataFlag => Settings["data-dir"] is { Length: > 0 } path ? path : $"{Name}.etcd";
 
-    internal IReadOnlyList<Uri> PeerListeners => Settings.UrlsOf("listen-peer-urls", "http://localhost:2380");
+    internal IReadOnlyList<Uri> PeerListeners => Settings.UrlsOf("listen-peer-urls", UsualPeerUrl);
 
     /// <summary>Whether the other members reach it at this URL, or it listens there.</summary>
     public bool HasPeerUrl(string url) =>
-        Uri.TryCreate(url, UriKind.Absolute, out var wanted) && PeerUrls.Concat(PeerListeners)
+        Uri.TryCreate(url, UriKind.Absolute, out var wanted)
+        && (PeerUrls is [] ? [new Uri(UsualPeerUrl)] : PeerUrls).Concat(PeerListeners)
             .Any(own => own.Host == wanted.Host && own.Port == wanted.Port);
 
     /// <summary>Whether a client's endpoint, as HOST:PORT or a URL, may lead to this member's cluster.</summary>

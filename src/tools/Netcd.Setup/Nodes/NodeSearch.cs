@@ -31,7 +31,7 @@ public sealed class NodeSearch(NodeFiles files)
 
         // A package brings a unit along, also to a node whose member is a pod. So Kubernetes comes first.
         return One([.. OfKubernetes()])
-            ?? FromUnit()
+            ?? (FromUnit() is { } unit && !IsOfPackage(unit) ? unit : null)
             ?? One([.. files.List("/etc/etcd").Select(static folder => $"{folder}/{FolderNames.Configuration}")
                 .Where(files.CanRead).Select(FromConfiguration)])
             ?? FromManifest("/etc/kubernetes/etcd.yaml")
@@ -45,8 +45,14 @@ public sealed class NodeSearch(NodeFiles files)
         :
         [
             .. OfKubernetes().Concat(FromVariables(EventsFile)).Append(FromUnit()).OfType<NodeMember>()
+                .Where(one => !IsOfPackage(one) || files.HasData(one.DataDirectory))
                 .DistinctBy(static one => one.DataDirectory),
         ];
+
+    /// <summary>Returns the members that a command without a name for its member could mean.</summary>
+    /// <exception cref="NodeException">A file cannot be read.</exception>
+    public IReadOnlyList<NodeMember> FindLikely() =>
+        WithoutLeftovers(FindAll()) is var found && found is [var only] && IsOfPackage(only) ? [] : found;
 
     /// <summary>Like <see cref="Find"/>, for a command that only fits its advice: null for any fault.</summary>
     public NodeMember? TryFind()
@@ -65,6 +71,13 @@ public sealed class NodeSearch(NodeFiles files)
     /// <exception cref="NodeException">It is none of these, or cannot be read.</exception>
     public NodeMember Read(string path)
     {
+        // A stop moves the manifest, and the same command must work afterwards.
+        path = !files.Exists(path) && PodFolder.OtherPathOf(path) is { } moved && files.Exists(moved) ? moved : path;
+        if (Installed(path) is { } installed)
+        {
+            return installed;
+        }
+
         var text = files.ReadText(path) ?? throw new NodeException($"{path} is not a file");
         var hasVariables = ServiceUnit.Variables(text).Keys
             .Any(static name => name.StartsWith("ETCD_", StringComparison.Ordinal));
@@ -77,12 +90,39 @@ public sealed class NodeSearch(NodeFiles files)
     private static ProgramStart WithFile(string path) =>
         new([$"--config-file={path}"], new Dictionary<string, string>(StringComparer.Ordinal));
 
-    // Files without data are left over from an earlier installation, if another member has data.
+    // Beside an installer that runs its own member, this is only the unit that a package has brought along.
+    private bool IsOfPackage(NodeMember member) =>
+        member.Layout == NodeLayout.Systemd && member.Settings["cert-file"].Length == 0
+        && OtherInstallers.Any(files.Exists);
+
+    // Returns the member of a unit that this file belongs to. A fault in other files must not keep anybody from it.
+    private NodeMember? Installed(string path)
+    {
+        try
+        {
+            return path is KubesprayFile ? null : Rancher("k3s").Concat(Rancher("rke2")).Append(FromUnit())
+                .FirstOrDefault(one => one is not null
+                    && (one.Settings.ConfigurationFile == path || one.Settings.UnitFiles.Contains(path)));
+        }
+        catch (NodeException)
+        {
+            return null;
+        }
+    }
+
+    // Settings without data are left over from an earlier installation, if a member with data has their peer port.
+    // With a port of their own, they are of a second cluster's member that has lost its data.
+    private List<NodeMember> WithoutLeftovers(IEnumerable<NodeMember> found)
+    {
+        var all = found.DistinctBy(static one => one.DataDirectory).ToList();
+        var used = all.Count > 1 ? all.FindAll(one => files.HasData(one.DataDirectory)) : [];
+        return all.FindAll(one => used.Contains(one) || !used.SelectMany(static other => other.PeerListeners)
+            .Any(url => one.PeerListeners.Any(own => own.Port == url.Port)));
+    }
+
     private NodeMember? One(IReadOnlyList<NodeMember> found)
     {
-        found = [.. found.DistinctBy(static one => one.DataDirectory)];
-        var used = found.Count > 1 ? found.Where(one => files.HasData(one.DataDirectory)).ToList() : [];
-        return (used.Count > 0 ? used : found) switch
+        return WithoutLeftovers(found) switch
         {
             [] => null,
             [var only] => only,
@@ -154,8 +194,27 @@ public sealed class NodeSearch(NodeFiles files)
 
         var layout = name == "k3s" ? NodeLayout.K3s : NodeLayout.Rke2;
         return files.CanRead(folder + RancherFile)
-            ? [FromConfiguration(folder + RancherFile) with { Layout = layout }]
+            ? [FromConfiguration(folder + RancherFile) with { Layout = layout, Doubt = RancherDoubt(name, folder) }]
             : [];
+    }
+
+    // A flag or a variable of the unit comes before the configuration file.
+    private string RancherDoubt(string name, string folder)
+    {
+        try
+        {
+            var texts = ServiceUnit.Read(files, name == "k3s" ? name : $"{name}-server")?.Start.UnitFiles ?? [];
+            return texts.Select(path => files.ReadText(path) ?? "").Any(text =>
+                !text.Contains(folder, StringComparison.Ordinal)
+                && text.Split(' ', '\t', '\n', '=', '\'', '"').Any(static word => word is "--data-dir" or "-d"
+                    or "--config" or "K3S_DATA_DIR" or "RKE2_DATA_DIR"))
+                ? "its unit names another data directory or configuration"
+                : "";
+        }
+        catch (NodeException problem)
+        {
+            return problem.Message;
+        }
     }
 
     private NodeMember? FromUnit()
@@ -166,13 +225,6 @@ public sealed class NodeSearch(NodeFiles files)
         }
 
         var settings = MemberFlags.Read(start, files);
-
-        // Beside an installer that runs its own member, this is only the unit that a package has brought along.
-        if (settings["cert-file"].Length == 0 && OtherInstallers.Any(files.Exists))
-        {
-            return null;
-        }
-
         var layout = IsOfInit(settings.ConfigurationFile) ? NodeLayout.Init : NodeLayout.Systemd;
         return new NodeMember(layout, path, settings) { EncryptionFile = EncryptionFile(), Doubt = start.Doubt };
     }
@@ -191,6 +243,7 @@ public sealed class NodeSearch(NodeFiles files)
         return new NodeMember(isRke2 ? NodeLayout.Rke2 : NodeLayout.K3s, path, settings)
         {
             EncryptionFile = Optional(() => files.CanRead(encryption) ? encryption : null),
+            Doubt = Unknown,
         };
     }
 

@@ -17,6 +17,10 @@ public static class PodFolder
     internal static string RunningPathOf(string path) =>
         IsStopped(path) ? $"{Manifests}/{Path.GetFileName(path)[..^Stopped.Length]}" : path;
 
+    /// <summary>Returns where a stop or a start moves the file; null if it is in neither place.</summary>
+    internal static string? OtherPathOf(string path) =>
+        IsStopped(path) ? RunningPathOf(path) : Path.GetDirectoryName(path) == Manifests ? StoppedPathOf(path) : null;
+
     /// <summary>Returns the files that the kubelet reads. Kubeadm's name for the program's pod comes first.</summary>
     internal static IEnumerable<string> Running(NodeFiles files, string program) => files.List(Manifests)
         .Where(static path => Path.GetFileName(path) is [not '.', ..])

@@ -180,6 +180,39 @@ public sealed class NodeSearchTests : IDisposable
         Write(sign, "");
 
         Assert.Empty(new NodeSearch(Files).FindAll());
+
+        // With data, it may be a second cluster. It has to be named.
+        Write("/default.etcd/member/snap/db", "");
+        Assert.Equal((1, 0), (new NodeSearch(Files).FindAll().Count, new NodeSearch(Files).FindLikely().Count));
+        Write(Manifest, Pod("command: [etcd, --data-dir=/data, --listen-peer-urls=http://10.0.0.1:2382]"));
+        Assert.Equal(2, new NodeSearch(Files).FindLikely().Count);
+        Assert.Equal((NodeLayout.Systemd, ""), new NodeSearch(Files).Read(Unit) is var unit ? (unit.Layout, unit.Doubt) : default);
+    }
+
+    [Fact]
+    public void A_member_that_has_lost_its_data_does_not_give_way_to_a_second_cluster()
+    {
+        Write(Manifest, Pod("command: [etcd, --data-dir=/data/main]"));
+        Write("/etc/kubernetes/manifests/etcd-events.yaml", Pod("command: [etcd, --data-dir=/data/events, --listen-peer-urls=http://10.0.0.1:2382]")
+            .Replace("{name: etcd,", "{name: etcd-events,", StringComparison.Ordinal));
+        Write("/mnt/disk/etcd/events/member/snap/db", "");
+
+        Assert.StartsWith("this machine has several", Assert.Throws<NodeException>(new NodeSearch(Files).Find).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("'--data-dir' '/var/lib/rancher/k3s'", "")]
+    [InlineData("'--data-dir' '/opt/k3s'", "another data directory")]
+    public void The_files_of_k3s_are_recognized_unless_its_unit_names_others(string flags, string doubt)
+    {
+        const string Configuration = "/var/lib/rancher/k3s/server/db/etcd/config";
+        Write(Configuration, "data-dir: /var/lib/rancher/k3s/server/db/etcd");
+        Write("/opt/copy/server/db/etcd/config", "data-dir: /opt/copy/server/db/etcd");
+        Write("/etc/systemd/system/k3s.service", $"[Service]\nExecStart=/usr/local/bin/k3s \\\n  server {flags}");
+
+        AssertDoubt(doubt, new NodeSearch(Files).Read(Configuration));
+        AssertDoubt("nothing tells", new NodeSearch(Files).Read("/opt/copy/server/db/etcd/config"));
     }
 
     [Theory]

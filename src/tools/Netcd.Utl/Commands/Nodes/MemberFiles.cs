@@ -35,15 +35,19 @@ internal static class MemberFiles
     /// <remarks>The log comes first, because its directory may be a mount point, which cannot be moved.</remarks>
     public static IEnumerable<NodeStep> MoveAside(NodeMember member) =>
         from path in new[] { member.WalDirectory, $"{member.DataDirectory}/member" }
-        where Path.Exists(path)
-        select NodeStep.Of($"Move {path} to {Path.GetFileName(path)}.old.", () =>
+        where path.Length > 0
+        select NodeStep.Of($"Move {path} to {Path.GetFileName(path)}.old, if it is there.", () =>
         {
             if (IsInUse(member.DataDirectory, member.WalDirectory))
             {
                 throw new NodeException($"{member.DataDirectory} is in use again, so {path} stays as it is");
             }
 
-            Move(path, $"{path}.old");
+            // The member may have written it since the plan was made.
+            if (Path.Exists(path))
+            {
+                Move(path, $"{path}.old");
+            }
         });
 
     /// <summary>Renames a file or folder. One that has the new name gets a number, as with mv --backup.</summary>

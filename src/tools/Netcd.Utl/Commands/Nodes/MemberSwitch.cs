@@ -23,6 +23,12 @@ internal sealed class MemberSwitch(NodeMember member, SystemRunner runner)
 
     private bool IsInUse => MemberFiles.IsInUse(member.DataDirectory, member.WalDirectory);
 
+    private string LogDirectory =>
+        member.WalDirectory is "" ? $"{member.DataDirectory}/member/wal" : member.WalDirectory;
+
+    private bool HasLog =>
+        Directory.Exists(LogDirectory) && Directory.EnumerateFileSystemEntries(LogDirectory, "*.wal").Any();
+
     /// <exception cref="NodeException">The process at the member's port is another's.</exception>
     public NodePlan Stop()
     {
@@ -56,11 +62,11 @@ internal sealed class MemberSwitch(NodeMember member, SystemRunner runner)
                 $"a restore into {member.DataDirectory} was interrupted. Run its etcdutl node restore again");
         }
 
-        if (!NodeFiles.OfMachine.HasData(member.DataDirectory) && !member.Joins)
+        if (!HasLog && !member.Joins)
         {
             throw new NodeException(
-                $"{member} has no data, and nothing in its settings keeps it from founding an empty cluster. Check "
-                + $"that {member.DataDirectory} is mounted. A new member needs initial-cluster-state=existing");
+                $"{member} has no log, and nothing in its settings keeps it from founding an empty cluster. Check "
+                + $"that {LogDirectory} is mounted. A new member needs initial-cluster-state=existing");
         }
 
         // A pod whose manifest has gone may still be ending.
@@ -74,7 +80,8 @@ internal sealed class MemberSwitch(NodeMember member, SystemRunner runner)
     public NodePlan StartStopped(bool isAfterStop = false)
     {
         // A restart of the kubelet also ends its pause after a crash. A member tells systemd that it has started only
-        // when it has a quorum.
+        // when it has a quorum. A restart of k3s or RKE2 would also end an API server that runs.
+        var isShared = member.Layout is NodeLayout.K3s or NodeLayout.Rke2;
         NodeStep[] steps = IsOfKubelet
             ?
             [
@@ -83,7 +90,7 @@ internal sealed class MemberSwitch(NodeMember member, SystemRunner runner)
                     : [],
                 runner.Step(Systemctl, "restart", "kubelet"),
             ]
-            : [runner.Step(Systemctl, "restart", "--no-block", member.Unit)];
+            : [runner.Step(Systemctl, isShared ? "start" : "restart", "--no-block", member.Unit)];
         return new NodePlan(steps, $"{member.Name} starts now.");
     }
 

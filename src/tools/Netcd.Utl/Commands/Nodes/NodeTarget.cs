@@ -51,14 +51,10 @@ internal sealed class NodeTarget(Invocation invocation)
         var search = new NodeSearch(NodeFiles.OfMachine);
         var all = invocation.Changed(Node)
             ? [search.Read(Path.GetFullPath(SystemPath.Of(invocation.Text(Node))))]
-            : search.FindAll();
-
-        // The unit that a package has brought along has no data.
-        var fitting = all.Where(one => isBegun(one)).ToList() is [_, ..] begun ? begun
-            : IsNamed ? [.. all.Where(Fits)]
-            : all.Where(static one => NodeFiles.OfMachine.HasData(one.DataDirectory)).ToList() is [_, ..] used
-                && all.All(one => used.Contains(one) || one.Layout == NodeLayout.Systemd) ? used
-            : [.. all];
+            : IsNamed ? search.FindAll() : search.FindLikely();
+        var fitting = all.Where(one => isBegun(one)).ToList() is [_, ..] begun
+            ? begun
+            : [.. all.Where(one => !IsNamed || Fits(one))];
         return fitting switch
         {
             [] when all.Count == 0 => throw Refusal(

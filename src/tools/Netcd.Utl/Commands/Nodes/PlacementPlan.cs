@@ -83,7 +83,7 @@ internal sealed class PlacementPlan(string from, NodeMember member, SystemRunner
         try
         {
             if (isWhole && MemberFiles.Of(from, "").Read().Log.Self is var self
-                && member.PeerUrls.Count > 0 && !self.Listed.PeerUrls.Any(member.HasPeerUrl))
+                && !self.Listed.PeerUrls.Any(member.HasPeerUrl))
             {
                 throw new NodeException(
                     $"{from} was restored for {self} at {string.Join(',', self.Listed.PeerUrls)}, and not for "
