@@ -192,6 +192,30 @@ public sealed class NodeAdviceTests
         Assert.Equal("member.old\n", await host.OkAsync("ls /var/lib/etcd"));
     }
 
+    [Theory]
+    [InlineData("netcd's package", "echo ETCD_INITIAL_CLUSTER_STATE=existing >> /etc/default/etcd")]
+    [InlineData("k3s", "mkdir -p /etc/rancher/k3s; echo 'server: https://192.0.2.2:6443' > /etc/rancher/k3s/config.yaml")]
+    public async Task A_join_empties_the_member_of_a_unit_only_if_a_boot_cannot_make_it_a_founder(string layout, string setting)
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.InstallAsync(host, layout);
+        const string Join = "etcdutl node join --expect-cluster=c9be114fc2da2776 --peer-urls=https://127.0.0.1:2380 --new-member=1 --name=cp1 --initial-cluster=cp1=https://127.0.0.1:2380";
+
+        Assert.Contains("could found an empty cluster", (await host.RunAsync($"ln -s /bin/true bin/systemctl; {Join}")).Error, StringComparison.Ordinal);
+        Assert.EndsWith("cp1 starts now.\n", await host.OkAsync($"{setting}; {Join}; etcdutl node start"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_joining_member_is_not_started_on_a_database_without_its_log()
+    {
+        await using var host = await NodeHost.CreateAsync();
+        await NodeLayouts.InstallAsync(host, "Kubespray");
+
+        var refused = await host.RunAsync("rm -r /var/lib/etcd/member/wal; echo ETCD_INITIAL_CLUSTER_STATE=existing >> /etc/etcd.env; etcdutl node start");
+
+        Assert.Contains("has a database, but no log", refused.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task After_sudo_the_commands_have_sudo()
     {

@@ -26,9 +26,14 @@ public sealed partial class SecondClusterTests
 
         var next = await NextAsync(first, $"{ctl} doctor");
         Assert.Contains("\"msg\"", await third.OkAsync(next[0]), StringComparison.Ordinal);
-        Assert.Contains("[missing-log]", (await third.RunAsync($"rm /var/lib/etcd/member/wal/*; {next[2]}")).Output, StringComparison.Ordinal);
         await PasteAsync(cluster, "cp3", next[1]);
-        await third.UntilAsync($"{next[0]} | grep fatal");
+        await third.UntilAsync($"{ctl} get kept");
+
+        // It fails again, and has lost its log this time.
+        await third.OkAsync($"etcdutl node stop --node={cluster.MainFile}; rm /var/lib/etcd/member/wal/*");
+        Assert.Contains("[missing-log]", (await third.RunAsync(next[2])).Output, StringComparison.Ordinal);
+        Assert.Contains("has no log", (await third.RunAsync(next[1])).Error, StringComparison.Ordinal);
+        await first.UntilAsync($"{ctl} get kept");
 
         await SlipAsync(cluster, $"{next[3]} --yes");
         var join = StepsOf(await FollowAsync(cluster, $"{next[3]} --yes"))[0].Command;

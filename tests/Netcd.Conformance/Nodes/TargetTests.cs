@@ -91,17 +91,30 @@ public sealed class TargetTests
     }
 
     [Fact]
-    public async Task An_endpoint_of_another_cluster_that_answers_late_is_left_out()
+    public async Task A_defragmentation_with_an_ID_reaches_no_other_cluster_whether_that_answers_or_not()
     {
         await using var host = await TwoClustersAsync();
 
         var result = await host.RunAsync($"""
-            kill -STOP $(cat etcd-events.pid); (sleep 3; kill -CONT $(cat etcd-events.pid)) &
-            etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:2383 --command-timeout=2s --expect-cluster={await IdAsync(host)} defrag; wait
+            kill -STOP $(cat etcd-events.pid); export ETCDCTL_COMMAND_TIMEOUT=2s
+            etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:2383 --expect-cluster={await IdAsync(host)} defrag
             """);
 
         Assert.Contains("127.0.0.1:2383 does not tell its cluster", result.Error, StringComparison.Ordinal);
-        Assert.DoesNotContain("2383", result.Success, StringComparison.Ordinal);
+        Assert.Equal((1, ""), (result.ExitCode, result.Output));
+        await host.OkAsync("kill -CONT $(cat etcd-events.pid)");
+        Assert.DoesNotContain(
+            "2383", await host.OkAsync($"etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:2383 --expect-cluster={await IdAsync(host)} defrag"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_a_report_on_each_endpoint_takes_a_variable_with_both_clusters()
+    {
+        await using var host = await TwoClustersAsync();
+        const string Both = $"ETCDCTL_ENDPOINTS=127.0.0.1:2379,127.0.0.1:2383 etcdctl --node={Events}";
+
+        Assert.StartsWith("Error: ETCDCTL_ENDPOINTS names 127.0.0.1:2379", (await host.RunAsync($"{Both} get a")).Error, StringComparison.Ordinal);
+        Assert.Contains("2379", await host.OkAsync($"{Both} endpoint status"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -27,26 +27,22 @@ public static class NodeSteps
         this NodeCommands node, string clusterId, ListedMember member, string initialCluster)
     {
         var (control, layout) = (node.Control, node.Member.Layout);
-        var writes = layout is NodeLayout.Kubeadm or NodeLayout.Kubespray;
+        var first = layout switch
+        {
+            NodeLayout.Kubeadm or NodeLayout.Kubespray => null,
+            NodeLayout.K3s or NodeLayout.Rke2 =>
+                $"{control.Layout} makes the settings itself, but first needs {node.Member.JoinSetting}. ",
+            _ => "First give it these settings. ",
+        };
         Remedy join = new(
             $"Under {control.Layout}, run this on the machine of {member.Name}, if an earlier member is set up there. "
-            + $"It stops that{(writes ? ", writes the settings" : "")}, and moves its data to member.old.",
+            + $"{first}This stops the earlier one{(first is null ? ", writes the settings" : "")}, and moves its data "
+            + "to member.old.",
             control.Pasted(
                 $"etcdutl node join{MemberControl.Select(clusterId, member with { Id = "" })} "
                 + $"--{NewMemberFlag}={member.Id} --name={ShellText.Quote(member.Name)} "
                 + $"--initial-cluster={ShellText.Quote(initialCluster)}"));
-        return layout is NodeLayout.K3s or NodeLayout.Rke2
-            ?
-            [
-                join,
-                new($"{control.Layout} makes these settings itself, but only if its \"server\" names another server. "
-                    + $"Otherwise it founds an empty cluster. Check that, and start the unit {node.Member.Unit}."),
-            ]
-            :
-            [
-                join,
-                .. node.ToStart(writes ? "Then start it:" : "Give it these settings, and start it:", clusterId, member),
-            ];
+        return [join, .. node.ToStart("Then start it:", clusterId, member)];
     }
 
     /// <summary>Returns the start of a member that gets a new ID in its recovery.</summary>

@@ -14,7 +14,7 @@ internal static class ClusterEndpoints
     {
         if (!invocation.Bool(Flag))
         {
-            return invocation.List(GlobalFlags.Endpoints);
+            return session.ClusterId is "" ? invocation.List(GlobalFlags.Endpoints) : session.Endpoints;
         }
 
         var client = await session.ConnectTimedAsync();

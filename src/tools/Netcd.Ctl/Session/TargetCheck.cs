@@ -36,6 +36,9 @@ internal sealed class TargetCheck(Invocation invocation, EtcdClientOptions optio
     private bool MayMix =>
         options.Endpoints.Count > 1 && Changes && _command is not ("defrag" or "reclaim" or "recover");
 
+    // These tell how each endpoint is.
+    private bool Reports => _command.Split(' ')[0] is "doctor" or "endpoint";
+
     // These compare the ID in every answer, and wait for members that do not run yet.
     private bool ComparesIds => _command is "member replace" || invocation.Flags.Find("promote") is { IsChanged: true };
 
@@ -80,7 +83,7 @@ internal sealed class TargetCheck(Invocation invocation, EtcdClientOptions optio
         RequireClusterOf(NamedMember, clusters);
         return MayMix && clusters.Count > 1
                 ? throw Refusal("the endpoints belong to different clusters", clusters.Select(Choice))
-            : Changes && clusters.Count == 1 ? Keep(answers, clusters.First().Key)
+            : Changes && _command != "defrag" && clusters.Count == 1 ? Keep(answers, clusters.First().Key)
             : options.Endpoints;
     }
 
@@ -114,9 +117,15 @@ internal sealed class TargetCheck(Invocation invocation, EtcdClientOptions optio
 
         var listed = own.SelectMany(static one => one.Addresses).ToHashSet(StringComparer.Ordinal);
         var kept = answers.Where(one => one.ClusterId == cluster || (one.ClusterId is ""
-            && (ComparesIds || (Lasts && listed.Contains(EndpointText.Address(one.Endpoint)))))).ToList();
-        foreach (var one in answers.Except(kept).Where(one => _expected != "" || _command is "defrag"))
+            && (Reports || ComparesIds || (Lasts && listed.Contains(EndpointText.Address(one.Endpoint)))))).ToList();
+        foreach (var one in answers.Except(kept).Where(_ => _expected != ""))
         {
+            // It must not report success for a member that it has skipped.
+            if (_command == "defrag" && one.ClusterId is "")
+            {
+                throw Refusal($"{Describe(one)}, and cluster {cluster} does not list it", []);
+            }
+
             invocation.Console.WriteErrorLine(VisibleText.Of($"Warning: {Describe(one)}, and is left out."));
         }
 
@@ -136,7 +145,7 @@ internal sealed class TargetCheck(Invocation invocation, EtcdClientOptions optio
         var foreign = own is not null && clusters.Count > 0
             ? clusters.Where(one => one.Key != own).SelectMany(static one => one).ToList()
             : [.. options.Endpoints.Where(one => !member.MayServe(one, onAnyHost: true))];
-        if (foreign.Count == 0 || (!Changes && own is not null && clusters.Contains(own)))
+        if (foreign.Count == 0 || (Reports && own is not null && clusters.Contains(own)))
         {
             return;
         }

@@ -26,14 +26,10 @@ public static class MemberProcesses
     /// <exception cref="NodeException">Another etcd has its peer port, or its process has other files.</exception>
     public static IReadOnlyList<int> Of(NodeMember member, NodeFiles files)
     {
-        static bool Overlap(Uri one, Uri other) => one.Port == other.Port && (one.Host == other.Host
-            || (one.IsLoopback && other.IsLoopback && (one.Host == "localhost" || other.Host == "localhost"))
-            || one != NodeAccess.Reachable(one) || other != NodeAccess.Reachable(other));
         var (found, data) = (new List<int>(), member.Settings.Start.Inside(member.DataFlag));
         foreach (var (path, start) in InNetwork(files))
         {
-            if (TryRead(member, start, files) is not { } running
-                || !running.PeerListeners.Any(one => member.PeerListeners.Any(own => Overlap(one, own))))
+            if (TryRead(member, start, files) is not { } running || !running.SharesPeerPortWith(member))
             {
                 continue;
             }

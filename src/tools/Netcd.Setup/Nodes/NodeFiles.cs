@@ -51,7 +51,7 @@ public sealed class NodeFiles(string root)
     }
 
     /// <summary>Whether the file begins like a script.</summary>
-    internal bool IsScript(string path) => path.StartsWith('/') && Guard(path, () =>
+    internal bool IsScript(string path) => path.StartsWith('/') && File.Exists(root + path) && Guard(path, () =>
     {
         using var file = File.OpenRead(root + path);
         return file.ReadByte() == '#' && file.ReadByte() == '!' ? path : null;

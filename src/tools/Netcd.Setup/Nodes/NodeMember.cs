@@ -43,7 +43,12 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
     /// <summary>Whether it would join a cluster if it had no data, and not found one.</summary>
     /// <remarks>k3s and RKE2 write their settings anew at each start.</remarks>
     public bool Joins =>
-        Layout is not (NodeLayout.K3s or NodeLayout.Rke2) && Settings["initial-cluster-state"] == "existing";
+        Layout is NodeLayout.K3s or NodeLayout.Rke2 ? HasServer : Settings["initial-cluster-state"] == "existing";
+
+    /// <summary>What <see cref="Joins"/> asks of its settings.</summary>
+    public string JoinSetting => Layout is NodeLayout.K3s or NodeLayout.Rke2
+        ? $"another server as \"server\" in the configuration of {LayoutName}"
+        : "initial-cluster-state=existing";
 
     public string Name => Settings["name"] is { Length: > 0 } name ? name : "default";
 
@@ -72,6 +77,8 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
         _ => "this machine",
     };
 
+    internal bool HasServer { get; init; }
+
     internal string DataFlag => Settings["data-dir"] is { Length: > 0 } path ? path : $"{Name}.etcd";
 
     internal IReadOnlyList<Uri> PeerListeners => Settings.UrlsOf("listen-peer-urls", UsualPeerUrl);
@@ -97,4 +104,10 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
     }
 
     public override string ToString() => VisibleText.Of($"the member {Name} of {LayoutName}");
+
+    /// <summary>Whether the two could not listen for peers at the same time.</summary>
+    internal bool SharesPeerPortWith(NodeMember other) => PeerListeners.Any(own => other.PeerListeners.Any(one =>
+        one.Port == own.Port && (one.Host == own.Host
+            || (one.IsLoopback && own.IsLoopback && (one.Host == "localhost" || own.Host == "localhost"))
+            || one != NodeAccess.Reachable(one) || own != NodeAccess.Reachable(own))));
 }

@@ -110,14 +110,16 @@ public sealed class NodeSearch(NodeFiles files)
         }
     }
 
-    // Settings without data are left over from an earlier installation, if a member with data has their peer port.
-    // With a port of their own, they are of a second cluster's member that has lost its data.
+    // Settings without data are left over from an earlier installation, if a member with data listens in their place.
+    // Otherwise they are of a second cluster's member that has lost its data. A package's unit displaces nobody.
     private List<NodeMember> WithoutLeftovers(IEnumerable<NodeMember> found)
     {
+        static bool Displaces(NodeMember used, NodeMember idle) => used.Layout != NodeLayout.Systemd
+            && (idle.SharesPeerPortWith(used) || (idle.Layout == NodeLayout.Systemd
+                && idle.PeerListeners.Any(one => used.PeerListeners.Any(other => one.Port == other.Port))));
         var all = found.DistinctBy(static one => one.DataDirectory).ToList();
         var used = all.Count > 1 ? all.FindAll(one => files.HasData(one.DataDirectory)) : [];
-        return all.FindAll(one => used.Contains(one) || !used.SelectMany(static other => other.PeerListeners)
-            .Any(url => one.PeerListeners.Any(own => own.Port == url.Port)));
+        return all.FindAll(one => used.Contains(one) || !used.Exists(other => Displaces(other, one)));
     }
 
     private NodeMember? One(IReadOnlyList<NodeMember> found)
@@ -179,42 +181,11 @@ public sealed class NodeSearch(NodeFiles files)
 
     private IEnumerable<NodeMember> Rancher(string name)
     {
-        // Only root may read this file, also on a machine that runs no server. Then the usual folder must do.
-        var (own, folder) = ($"/etc/rancher/{name}/config.yaml", $"/var/lib/rancher/{name}");
-        try
-        {
-            folder = files.List($"{own}.d").Prepend(own)
-                .Select(path => YamlPart.Read(path, files.ReadText(path) ?? "")["data-dir"].Text.TrimEnd('/'))
-                .LastOrDefault(static path => path.Length > 0, folder);
-        }
-        catch (NodeException) when (files.List($"{folder}/server").Count > 0)
-        {
-            // The member's own file is there.
-        }
-
+        var (folder, doubt, joins) = RancherServer.Read(files, name);
         var layout = name == "k3s" ? NodeLayout.K3s : NodeLayout.Rke2;
         return files.CanRead(folder + RancherFile)
-            ? [FromConfiguration(folder + RancherFile) with { Layout = layout, Doubt = RancherDoubt(name, folder) }]
+            ? [FromConfiguration(folder + RancherFile) with { Layout = layout, Doubt = doubt, HasServer = joins }]
             : [];
-    }
-
-    // A flag or a variable of the unit comes before the configuration file.
-    private string RancherDoubt(string name, string folder)
-    {
-        try
-        {
-            var texts = ServiceUnit.Read(files, name == "k3s" ? name : $"{name}-server")?.Start.UnitFiles ?? [];
-            return texts.Select(path => files.ReadText(path) ?? "").Any(text =>
-                !text.Contains(folder, StringComparison.Ordinal)
-                && text.Split(' ', '\t', '\n', '=', '\'', '"').Any(static word => word is "--data-dir" or "-d"
-                    or "--config" or "K3S_DATA_DIR" or "RKE2_DATA_DIR"))
-                ? "its unit names another data directory or configuration"
-                : "";
-        }
-        catch (NodeException problem)
-        {
-            return problem.Message;
-        }
     }
 
     private NodeMember? FromUnit()

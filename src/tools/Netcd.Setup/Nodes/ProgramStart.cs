@@ -16,6 +16,9 @@ internal sealed record ProgramStart(IReadOnlyList<string> Arguments, IReadOnlyDi
     /// <summary>The words of its command line up to the program's path; empty if no word is that.</summary>
     public IReadOnlyList<string> Launch { get; init; } = [];
 
+    /// <summary>All words of its unit's command line.</summary>
+    public IReadOnlyList<string> Line { get; init; } = [];
+
     /// <summary>Why the settings may not tell which files the program uses; empty if they do.</summary>
     public string Doubt { get; init; } = "";
 

@@ -57,6 +57,7 @@ internal static class ServiceUnit
         return (unit, start with
         {
             WorkingDirectory = folder,
+            Line = words,
             Doubt = OwnFiles.FirstOrDefault(key => All(key).Count > 0) is { } setting ? $"its unit has {setting}"
                 : !IsDirect(start.Launch, files) ? $"its unit starts {program} through a script or another program"
                 : "",

@@ -189,11 +189,13 @@ public sealed class NodeSearchTests : IDisposable
         Assert.Equal((NodeLayout.Systemd, ""), new NodeSearch(Files).Read(Unit) is var unit ? (unit.Layout, unit.Doubt) : default);
     }
 
-    [Fact]
-    public void A_member_that_has_lost_its_data_does_not_give_way_to_a_second_cluster()
+    [Theory]
+    [InlineData("10.0.0.1:2382")]
+    [InlineData("10.0.0.2:2380")]
+    public void A_member_that_has_lost_its_data_does_not_give_way_to_a_second_cluster(string address)
     {
-        Write(Manifest, Pod("command: [etcd, --data-dir=/data/main]"));
-        Write("/etc/kubernetes/manifests/etcd-events.yaml", Pod("command: [etcd, --data-dir=/data/events, --listen-peer-urls=http://10.0.0.1:2382]")
+        Write(Manifest, Pod("command: [etcd, --data-dir=/data/main, --listen-peer-urls=http://10.0.0.1:2380]"));
+        Write("/etc/kubernetes/manifests/etcd-events.yaml", Pod($"command: [etcd, --data-dir=/data/events, --listen-peer-urls=http://{address}]")
             .Replace("{name: etcd,", "{name: etcd-events,", StringComparison.Ordinal));
         Write("/mnt/disk/etcd/events/member/snap/db", "");
 
@@ -203,7 +205,9 @@ public sealed class NodeSearchTests : IDisposable
     [Theory]
     [InlineData("", "")]
     [InlineData("'--data-dir' '/var/lib/rancher/k3s'", "")]
-    [InlineData("'--data-dir' '/opt/k3s'", "another data directory")]
+    [InlineData("--config /etc/rancher/k3s/config.yaml", "")]
+    [InlineData("--data-dir=/var/lib/rancher/k3s2", "another data directory")]
+    [InlineData("-c /srv/other.yaml", "or configuration")]
     public void The_files_of_k3s_are_recognized_unless_its_unit_names_others(string flags, string doubt)
     {
         const string Configuration = "/var/lib/rancher/k3s/server/db/etcd/config";

@@ -42,6 +42,15 @@ internal static class JoinPlan
         ];
         var file = member.Layout == NodeLayout.Kubeadm ? member.StoppedManifest : member.Source;
         var settings = JoinSettings.Edit(member, NodeFiles.OfMachine, flags);
+
+        // A unit starts again at the next boot, whatever is in its data directory.
+        if (settings is null && !member.Joins && member.Unit.Length > 0)
+        {
+            throw new NodeException(
+                $"without its data, {member} could found an empty cluster. Nothing was changed. First give it "
+                + $"{member.JoinSetting}");
+        }
+
         NodeStep[] steps =
         [
             .. new MemberSwitch(member, runner).Stop().Steps,
@@ -59,7 +68,7 @@ internal static class JoinPlan
             .. MemberFiles.MoveAside(member),
             NodeStep.Of($"Note that in {mark}.", () => MemberFiles.Write(mark, "")),
         ];
-        var next = settings is null ? "Give it the printed settings by hand, and then start it" : "Start it now";
+        var next = settings is null ? "Start it when it has the settings of the new member" : "Start it now";
         return new NodePlan(steps, $"{name} has no data, and is stopped. {next}.") { MovesData = true };
     }
 

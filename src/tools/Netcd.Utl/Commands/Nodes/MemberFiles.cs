@@ -32,9 +32,9 @@ internal static class MemberFiles
     }
 
     /// <summary>Returns the steps that leave a stopped member without data.</summary>
-    /// <remarks>The log comes first, because its directory may be a mount point, which cannot be moved.</remarks>
+    /// <remarks>The log comes last. Without it, a member would join on the old database.</remarks>
     public static IEnumerable<NodeStep> MoveAside(NodeMember member) =>
-        from path in new[] { member.WalDirectory, $"{member.DataDirectory}/member" }
+        from path in new[] { $"{member.DataDirectory}/member", member.WalDirectory }
         where path.Length > 0
         select NodeStep.Of($"Move {path} to {Path.GetFileName(path)}.old, if it is there.", () =>
         {
@@ -43,8 +43,9 @@ internal static class MemberFiles
                 throw new NodeException($"{member.DataDirectory} is in use again, so {path} stays as it is");
             }
 
-            // The member may have written it since the plan was made.
-            if (Path.Exists(path))
+            // The member may have written it since the plan was made. A mount point has to be emptied by hand.
+            if (Directory.Exists(path)
+                && Directory.EnumerateFileSystemEntries(path).Any(one => one != $"{path}/lost+found"))
             {
                 Move(path, $"{path}.old");
             }

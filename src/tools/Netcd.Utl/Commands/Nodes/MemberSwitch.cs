@@ -66,7 +66,15 @@ internal sealed class MemberSwitch(NodeMember member, SystemRunner runner)
         {
             throw new NodeException(
                 $"{member} has no log, and nothing in its settings keeps it from founding an empty cluster. Check "
-                + $"that {LogDirectory} is mounted. A new member needs initial-cluster-state=existing");
+                + $"that {LogDirectory} is mounted. A new member needs {member.JoinSetting}");
+        }
+
+        // Go etcd would join with that database, and skip the entries up to its index.
+        if (!HasLog && File.Exists($"{member.DataDirectory}/member/snap/db"))
+        {
+            throw new NodeException(
+                $"{member} has a database, but no log in {LogDirectory}. If etcdutl node join was interrupted, run it "
+                + "again. Otherwise etcdutl doctor says what helps");
         }
 
         // A pod whose manifest has gone may still be ending.

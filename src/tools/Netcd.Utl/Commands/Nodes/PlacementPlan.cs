@@ -122,7 +122,17 @@ internal sealed class PlacementPlan(string from, NodeMember member, SystemRunner
             // It is on another file system. Only an unfinished copy of our own is deleted.
             var copy = $"{member.DataDirectory}/member.copying";
             await runner.RunAsync(["rm", "-rf", copy], cancellation);
-            await runner.RunAsync(["cp", "-aT", Source, copy], cancellation);
+            try
+            {
+                await runner.RunAsync(["cp", "-aT", Source, copy], cancellation);
+            }
+            catch (NodeException)
+            {
+                // The member needs the space for its old data.
+                await runner.RunAsync(["rm", "-rf", copy], cancellation);
+                throw;
+            }
+
             await runner.RunAsync(["sync", "-f", copy], cancellation);
             MemberFiles.Move(copy, Staged);
             MemberFiles.Move(Source, $"{Source}.copied");
