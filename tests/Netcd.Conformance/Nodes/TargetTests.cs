@@ -118,6 +118,18 @@ public sealed class TargetTests
     }
 
     [Fact]
+    public async Task A_change_with_a_bare_flag_refuses_a_variable_of_the_second_cluster()
+    {
+        await using var host = await TwoClustersAsync();
+        const string Variable = "export ETCDCTL_ENDPOINTS=127.0.0.1:2383; ";
+
+        var refused = await host.RunAsync($"{Variable}etcdctl --node get a; etcdctl --node del /registry/b");
+
+        await host.OkAsync(Variable + CommandsIn(refused).First());
+        Assert.Equal(("/registry/a", "/registry/a /registry/b"), (await KeysAsync(host, 2379), await KeysAsync(host, 2383)));
+    }
+
+    [Fact]
     public async Task A_recovery_refuses_a_variable_of_another_cluster_also_without_the_files()
     {
         await using var host = await TwoClustersAsync();

@@ -29,9 +29,7 @@ internal static class NodeFlag
     /// <summary>Returns the member that the command uses; null for none.</summary>
     public static NodeMember? MemberOf(Invocation invocation) => ValueOf(invocation).Member;
 
-    /// <summary>Returns the member of <c>--node=FILE</c>; null for none.</summary>
-    public static NodeMember? NamedMemberOf(Invocation invocation) =>
-        ValueOf(invocation) is { File: not null } value ? value.Member : null;
+    public static bool NamesFile(Invocation invocation) => ValueOf(invocation).File is not null;
 
     /// <summary>Returns the commands for the cluster's machines, also if the endpoints were given by hand.</summary>
     public static NodeCommands? CommandsOf(Invocation invocation)

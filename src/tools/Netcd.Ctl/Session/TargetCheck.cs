@@ -48,10 +48,10 @@ internal sealed class TargetCheck(Invocation invocation, EtcdClientOptions optio
 
     private bool HasVariable => InheritedFlags.IsInherited(invocation, GlobalFlags.Endpoints);
 
-    // A command that only reads may use the certificates of one member for the endpoint that is typed beside it.
-    private NodeMember? NamedMember => NodeFlag.NamedMemberOf(invocation) is { } member
+    // An operator may use the certificates of one member for another cluster. A variable may just be left over.
+    private NodeMember? NamedMember => NodeFlag.MemberOf(invocation) is { } member
         && (invocation.Changed(GlobalFlags.Endpoints) || invocation.Changed(GlobalFlags.DiscoverySrv))
-        && (Changes || HasVariable)
+        && (NodeFlag.NamesFile(invocation) ? Changes || HasVariable : Changes && HasVariable)
             ? member
             : null;
 
