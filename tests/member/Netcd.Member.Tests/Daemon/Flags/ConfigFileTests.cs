@@ -122,7 +122,7 @@ public sealed class ConfigFileTests
     [InlineData("name: b\ncors: *",    "line 2: a text that begins with * or & belongs in quotes")]
     [InlineData("[a]: x",             "line 1: invalid map key")]
     [InlineData("name: b\na: *x",     "line 2: unknown anchor 'x' referenced")]
-    [InlineData("a: [\n  b: c\nd: [e]\n", "line 1: the text after this is not valid")]
+    [InlineData("a: [\n  b: c\nd: [e]\n", "line 2: the text after this is not valid")]
     public void Invalid_YAML_is_reported_with_its_line(string text, string expected) =>
         Assert.Equal(expected, Assert.Throws<FlagValueException>(() => ConfigFile.Parse(text)).Message);
 
