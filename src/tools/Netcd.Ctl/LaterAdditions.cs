@@ -1,4 +1,5 @@
 using Netcd.CommandLine;
+using Netcd.CommandLine.Flags;
 using Netcd.Commands.Nodes;
 using Netcd.Ctl.Commands.Kv;
 using Netcd.Ctl.Commands.Maintenance;
@@ -18,8 +19,7 @@ internal static class LaterAdditions
         command.IsHidden &= !release.ShowsAdditionsOf(MinorOf(command.Name));
         foreach (var flag in command.Flags.Sorted.Concat(command.PersistentFlags.Sorted))
         {
-            flag.IsHidden &= flag.Name is NodeFlag.Name or ExpectFlags.Cluster
-                || !release.ShowsAdditionsOf(MinorOf(flag.Name));
+            flag.IsHidden &= IsOwn(flag) || !release.ShowsAdditionsOf(MinorOf(flag.Name));
         }
 
         foreach (var child in command.Children)
@@ -27,6 +27,9 @@ internal static class LaterAdditions
             Show(child, release);
         }
     }
+
+    /// <summary>Whether a global flag is one that no release of etcd has.</summary>
+    public static bool IsOwn(Flag flag) => flag.Name is NodeFlag.Name or ExpectFlags.Cluster;
 
     private static int MinorOf(string name) =>
         name is OptionsCommand.Name or GetCommand.StreamFlag or GlobalFlags.Token ? 7 : 6;

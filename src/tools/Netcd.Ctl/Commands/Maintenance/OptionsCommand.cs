@@ -1,6 +1,5 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Help;
-using Netcd.Ctl.Nodes;
 
 namespace Netcd.Ctl.Commands.Maintenance;
 
@@ -16,7 +15,7 @@ internal static class OptionsCommand
         {
             invocation.Console.WriteLine("The following options can be passed to any command:");
             var flags = invocation.Command.Root.PersistentFlags.Sorted;
-            invocation.Console.WriteLine(CobraPage.Table(flags.Where(static flag => flag.Name != NodeFlag.Name)));
+            invocation.Console.WriteLine(CobraPage.Table(flags.Where(static flag => !LaterAdditions.IsOwn(flag))));
             return Task.CompletedTask;
         },
     };
