@@ -54,7 +54,7 @@ def dotnet_program(project: str, assembly: str) -> tuple[str, ...]:
     if os.environ.get("NETCD_BUILT") != "yes":
         build = ["dotnet", "build", project, "-c", "Release", "-v", "q", "--nologo"]
         subprocess.run(build, cwd=ROOT, stdout=sys.stderr, check=True)
-    path = ROOT / project / f"bin/Release/net10.0/{assembly}.dll"
+    path = ROOT / project / f"bin/Release/net11.0/{assembly}.dll"
     return ("dotnet", str(path)) if path.is_file() else refuse(f"{path} is missing: build {project}")
 
 

@@ -6,7 +6,7 @@ namespace Netcd.Simulation.Tests;
 /// <summary>What a process of the simulator has printed.</summary>
 internal sealed record SimulatorOutput(int Status, string Text, string Errors)
 {
-    private const string Program = "tests/Netcd.Simulation/bin/Release/net10.0/Netcd.Simulation";
+    private const string Program = "tests/Netcd.Simulation/bin/Release/net11.0/Netcd.Simulation";
 
     // ./test has built it already, and then this only compares the sources.
     private static readonly Lazy<Task<SimulatorOutput>> PlantedBuild = new(static () => RunAsync(

@@ -54,7 +54,7 @@ internal sealed record RunnerOptions(string[] Assemblies, string Filter, bool In
 
     private static string AssemblyOf(string project)
     {
-        var path = $"{project}/bin/Release/net10.0/{Path.GetFileName(project)}.dll";
+        var path = $"{project}/bin/Release/net11.0/{Path.GetFileName(project)}.dll";
         return File.Exists(path)
             ? Path.GetFullPath(path)
             : throw new FileNotFoundException($"{path} is missing: run dotnet build {project} -c Release");

@@ -40,7 +40,7 @@ publish_changed() { # after a build of the programs
   for pair in etcd:member/Netcd.Daemon etcdctl:tools/Netcd.Ctl etcdutl:tools/Netcd.Utl; do
     program=artifacts/bin/${pair%:*}
     if [ ! -x "$program" ] || [ publish -nt "$program" ] ||
-      [ -n "$(find "src/${pair#*:}/bin/Release/net10.0" -maxdepth 1 -name '*.dll' -newer "$program" -print -quit)" ]; then
+      [ -n "$(find "src/${pair#*:}/bin/Release/net11.0" -maxdepth 1 -name '*.dll' -newer "$program" -print -quit)" ]; then
       changed+=("${pair%:*}")
     fi
   done

@@ -10,7 +10,7 @@ program_groups=(kubernetes packages backups releases manual drills conformance)
 all_groups=(core lint slow nuget simulation console benchmarks smoke "${program_groups[@]}")
 
 unit_projects=(--without=tests/{Netcd.Conformance,dotnet/Netcd.NuGet.Tests,Netcd.Simulation.Tests})
-simulator=tests/Netcd.Simulation/bin/Release/net10.0/Netcd.Simulation
+simulator=tests/Netcd.Simulation/bin/Release/net11.0/Netcd.Simulation
 logs=artifacts/tests/logs
 
 wants() { # group...: whether any of them is chosen
@@ -76,7 +76,7 @@ group_lint() {
   if has_recent_node && has_console_library eslint; then
     check 40m "TypeScript and ESLint" npm --prefix console run --silent check
   else
-    lack "TypeScript and ESLint" "they are missing: install Node.js 24, and run console/build --with-checks"
+    lack "TypeScript and ESLint" "they are missing: install Node.js 26, and run console/build --with-checks"
   fi
 }
 

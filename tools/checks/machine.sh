@@ -6,15 +6,15 @@ PATH=$peers/nodejs/bin:$PATH:/usr/sbin:/sbin
 
 has() { command -v "$1" > /dev/null; }
 
-has_recent_node() { # as Playwright and ESLint demand
-  has npm && [[ $(node --version 2> /dev/null) =~ ^v(20\.(19|[2-9][0-9])|22\.(1[3-9]|[2-9][0-9])|2[4-9]|[3-9][0-9])\. ]]
+has_recent_node() { # as console/package.json demands
+  has npm && [[ $(node --version 2> /dev/null) =~ ^v(2[6-9]|[3-9][0-9])\. ]]
 }
 
 has_console_library() { has node && has npm && [ -d "console/node_modules/$1" ]; }
 
 console_lacks() { # prints why the console cannot be tested in a browser, if it cannot
   if ! has_recent_node; then
-    echo "Node.js is missing or too old: install release 24, or micromamba"
+    echo "Node.js is missing or too old: install release 26, or micromamba"
   elif ! has_console_library @playwright/test; then
     echo "Playwright is missing: run console/build --with-checks"
   elif ! has "${NETCD_CHROMIUM:-chromium-headless-shell}" && ! has "${NETCD_CHROMIUM:-chromium}"; then
@@ -46,7 +46,7 @@ prepare_machine() {
 fetch_for_build() { # the build embeds the console's pages
   wants lint console nuget || wants_programs || return 0
   if ! has_recent_node && has micromamba; then
-    download 10m "Node.js" tools/from-conda "$peers/nodejs" nodejs=24.9.0
+    download 10m "Node.js" tools/from-conda "$peers/nodejs" nodejs=26.10.0
     hash -r
   fi
   if has npm; then download 10m "libraries of the console" console/build --with-checks; fi

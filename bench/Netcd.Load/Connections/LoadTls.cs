@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Netcd.Native.Tls;
+using TlsContext = Netcd.Native.Tls.TlsContext;
 
 namespace Netcd.Load.Connections;
 
@@ -44,7 +45,7 @@ internal static class LoadTls
         });
     }
 
-    /// <summary>Decides on the certificates that a server has sent to a <see cref="TlsSession"/>.</summary>
+    /// <summary>Decides on the certificates that a server has sent to a <see cref="Native.Tls.TlsSession"/>.</summary>
     public static CertificateVerdict Verify(LoadOptions options, Uri endpoint, byte[][] sent)
     {
         using var leaf = X509CertificateLoader.LoadCertificate(sent[0]);

@@ -22,7 +22,7 @@ public static class ByteText
         {
             if (Rune.DecodeFromUtf8(bytes, out var rune, out var length) == System.Buffers.OperationStatus.Done)
             {
-                text.Append(rune.ToString());
+                text.Append(rune);
                 bytes = bytes[length..];
             }
             else

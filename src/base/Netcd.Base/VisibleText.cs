@@ -71,7 +71,7 @@ public static class VisibleText
                 text.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}");
                 break;
             default:
-                text.Append(rune.ToString());
+                text.Append(rune);
                 break;
         }
     }

@@ -55,14 +55,14 @@ internal static class ProxyLauncher
 
     private sealed class Records : ISrvRecords
     {
-        public async Task<IReadOnlyList<SrvRecord>> LookUpAsync(string name, CancellationToken cancellation)
+        public async Task<IReadOnlyList<SrvEndpoint>> LookUpAsync(string name, CancellationToken cancellation)
         {
             try
             {
                 var found = await new SrvLookup().LookUpAsync(name, cancellation);
                 return
                 [
-                    .. found.Select(static target => new SrvRecord(
+                    .. found.Select(static target => new SrvEndpoint(
                         new MemberEndpoint(target.Host, target.Port), target.Priority, target.Weight)),
                 ];
             }

@@ -186,6 +186,6 @@ public sealed class ListenRefusalTests
             $"--listen-peer-urls={own}", $"{flag}={url}");
         Assert.Equal(1, await member.Server.WaitForExitAsync());
         var last = member.Server.Log.TrimEnd('\n').Split('\n')[^1];
-        return JsonDocument.Parse(last).RootElement.GetProperty("error").GetString() ?? "";
+        return JsonElement.Parse(last).GetProperty("error").GetString() ?? "";
     }
 }

@@ -112,6 +112,6 @@ public sealed class DiscoveryFlagTests
     {
         var line = log.Split('\n')
             .Last(line => line.Contains("cluster is full", StringComparison.Ordinal) && line.StartsWith('{'));
-        return JsonDocument.Parse(line).RootElement.GetProperty("error").GetString() ?? "";
+        return JsonElement.Parse(line).GetProperty("error").GetString() ?? "";
     }
 }

@@ -159,7 +159,7 @@ public sealed partial class StartRefusalTests
     {
         var line = log.Split('\n')
             .Single(line => line.Contains($"\"msg\":\"{message}\"", StringComparison.Ordinal));
-        return JsonDocument.Parse(line).RootElement.GetProperty("error").GetString() ?? "";
+        return JsonElement.Parse(line).GetProperty("error").GetString() ?? "";
     }
 
     [GeneratedRegex("Members:\\[.*\\] RemovedMemberIDs")]

@@ -69,6 +69,6 @@ public sealed class V2ContentTests
         Assert.Equal(1, await server.WaitForExitAsync());
         var line = server.Log.Split('\n').Single(
             line => line.Contains("\"msg\":\"discovery failed\"", StringComparison.Ordinal));
-        return JsonDocument.Parse(line).RootElement.GetProperty("error").GetString() ?? "";
+        return JsonElement.Parse(line).GetProperty("error").GetString() ?? "";
     }
 }

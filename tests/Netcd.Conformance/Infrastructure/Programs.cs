@@ -31,7 +31,7 @@ internal static class Programs
             Path.Combine(Fixtures.RepositoryRoot, "artifacts", "on-runtime", "etcd"),
             "NETCD_NATIVE=no NETCD_OUTPUT=artifacts/on-runtime ./publish etcd"),
         ServerKind.NetcdBuilt => Require(
-            Path.Combine(Fixtures.RepositoryRoot, "src/member/Netcd.Daemon/bin/Release/net10.0/etcd"), "dotnet build src/member/Netcd.Daemon -c Release"),
+            Path.Combine(Fixtures.RepositoryRoot, "src/member/Netcd.Daemon/bin/Release/net11.0/etcd"), "dotnet build src/member/Netcd.Daemon -c Release"),
         _ => Of(kind, "etcd"),
     };
 

@@ -94,7 +94,7 @@ public sealed class ReleaseScriptTests
     [InlineData("./package --version=1.2",                "'1.2' is not a version")]
     [InlineData("commit; git tag v1.2.3.4; ./package",    "the tag v1.2.3.4 is not like v1.2.3")]
     [InlineData("rm -rf .git; ./package",                 "set NETCD_VERSION")]
-    [InlineData("echo true > publish; echo echo 10.0.9 > ../dotnet; ./package", "this SDK has 10.0.9")]
+    [InlineData("echo true > publish; echo echo 10.0.12 > ../dotnet; ./package", "this SDK has 10.0.12")]
     [InlineData("echo 'echo no Node.js >&2; exit 3' >> console/build; ./package nuget", "no Node.js")]
     [InlineData("echo echo lost >> packaging/nuget/build; ./package nuget", "made no file lost")]
     public async Task Failed_package_command_says_why_and_keeps_the_earlier_packages(string command, string message)

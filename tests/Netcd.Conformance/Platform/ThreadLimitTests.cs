@@ -37,7 +37,7 @@ public sealed class ThreadLimitTests
         var ended = member.WaitForExitAsync();
         while (!ended.IsCompleted && !member.Log.Contains(Ready, StringComparison.Ordinal))
         {
-            await Task.WhenAny(ended, Task.Delay(20));
+            await Task.Delay(20);
         }
 
         if (!ended.IsCompleted)

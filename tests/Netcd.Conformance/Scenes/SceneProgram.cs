@@ -64,7 +64,8 @@ internal static class SceneProgram
             await comparison.RunAsync(token);
             Console.WriteLine(string.Join('\n', SceneReport.ClusterRows(comparison)));
             await Console.Error.WriteLineAsync(
-                $"{Interlocked.Increment(ref done)} of {comparisons.Count}: {comparison.Scene}{string.Concat(comparison.Failures.Select(static line => $"\n  {line}"))}");
+                $"{Interlocked.Increment(ref done)} of {comparisons.Count}: {comparison.Scene}{string.Concat(comparison.Failures.Select(static line => $"\n  {line}"))}",
+                CancellationToken.None);
             if (comparison.LogFolder is { } logs)
             {
                 await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(logs).FullName, $"{comparison.Scene.Name.Replace('/', ' ')}.md"), SceneReport.Details(comparison), token);

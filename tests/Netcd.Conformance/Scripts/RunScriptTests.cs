@@ -41,7 +41,7 @@ public sealed class RunScriptTests : IDisposable
             Write(project, $"""
                 <Project Sdk="Microsoft.NET.Sdk">
                   <PropertyGroup>
-                    <TargetFramework>net10.0</TargetFramework>
+                    <TargetFramework>net11.0</TargetFramework>
                     <OutputType>Exe</OutputType>
                     <AssemblyName>{program}</AssemblyName>
                   </PropertyGroup>

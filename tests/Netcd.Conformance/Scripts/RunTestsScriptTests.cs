@@ -158,7 +158,7 @@ public sealed class RunTestsScriptTests : IDisposable
         {
             ["PATH"] = $"{_repository.File("bin")}:{Environment.GetEnvironmentVariable("PATH")}",
         };
-        var runner = Path.Combine(Fixtures.RepositoryRoot, "tests/Netcd.TestRunner/bin/Release/net10.0/Netcd.TestRunner.dll");
+        var runner = Path.Combine(Fixtures.RepositoryRoot, "tests/Netcd.TestRunner/bin/Release/net11.0/Netcd.TestRunner.dll");
         var result = await ProcessRunner.RunAsync(
             "env", [$"--chdir={_repository.Path}", Environment.ProcessPath!, runner, "src/One.Tests", "src/Two.Tests"],
             environment: environment);
@@ -212,7 +212,7 @@ public sealed class RunTestsScriptTests : IDisposable
     }
 
     private string Assembly(string project) =>
-        _repository.File($"src/{project}.Tests/bin/Release/net10.0/{project}.Tests.dll");
+        _repository.File($"src/{project}.Tests/bin/Release/net11.0/{project}.Tests.dll");
 
     private void Write(string name, string text)
     {

@@ -369,7 +369,7 @@ public sealed partial class SlowRequestLogTests
     private static IEnumerable<JsonElement> Lines(string log) => log
         .Split('\n', StringSplitOptions.RemoveEmptyEntries)
         .Where(line => line.StartsWith('{'))
-        .Select(line => JsonDocument.Parse(line).RootElement);
+        .Select(line => JsonElement.Parse(line));
 
     private static string Text(JsonElement line, string name) =>
         line.TryGetProperty(name, out var value) ? value.ToString() : "";

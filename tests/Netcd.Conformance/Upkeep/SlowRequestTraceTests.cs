@@ -82,7 +82,7 @@ public sealed partial class SlowRequestTraceTests
     {
         var line = log.Split('\n')
             .Where(line => line.Contains("\"msg\":\"trace[", StringComparison.Ordinal))
-            .Select(line => JsonDocument.Parse(line).RootElement)
+            .Select(line => JsonElement.Parse(line))
             .First(line => line.GetProperty("msg").GetString() is { } message
                 && message.EndsWith(operation, StringComparison.Ordinal)
                 && line.GetProperty("detail").ToString().Contains(detail, StringComparison.Ordinal));

@@ -60,8 +60,9 @@ internal sealed class WireRun(ManagedMember go, ManagedMember netcd, ulong seed)
         // A token names the entry of its login. These wait for entries that the round itself will write.
         var writing = ForEachAsync(
             WritesInRound, _requests.Any, () => $"nobody.{status.RaftIndex + (ulong)_prng.Next(200)}", WriteAsync);
-        while (await Task.WhenAny(writing, Task.Delay(50)) != writing)
+        while (!writing.IsCompleted)
         {
+            await Task.Delay(50);
             await PlainAsync("Alarm", new AlarmRequest());
         }
 

@@ -66,7 +66,7 @@ internal sealed class CapturedPool
     {
         if (item is Task task)
         {
-            ExecuteFromThreadPool(task, Thread.CurrentThread);
+            ExecuteDirectly(task, Thread.CurrentThread);
         }
         else
         {
@@ -75,5 +75,5 @@ internal sealed class CapturedPool
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern void ExecuteFromThreadPool(Task task, Thread thread);
+    private static extern void ExecuteDirectly(Task task, Thread thread);
 }

@@ -32,7 +32,7 @@ public sealed class NuGetPackageTests(OutsideProjects outside, ITestOutputHelper
             "Native",
             [Package],
             PackageReadme.Program(Package),
-            $"<TargetFramework>net10.0</TargetFramework><RuntimeIdentifier>{OutsideProjects.Machine}</RuntimeIdentifier>"
+            $"<TargetFramework>net11.0</TargetFramework><RuntimeIdentifier>{OutsideProjects.Machine}</RuntimeIdentifier>"
             + "<PublishAot>true</PublishAot><CppCompilerAndLinker>gcc</CppCompilerAndLinker><TrimmerSingleWarn>false</TrimmerSingleWarn>",
             $"<TrimmerRootAssembly Include='Netcd.Client;{Package}' />");
         Assert.Empty(Directory.GetFiles(folder, "*.dll"));

@@ -58,14 +58,14 @@ public sealed class OutsideProjects : IAsyncLifetime, IDisposable
             </configuration>
             """);
         await FetchPacksAsync(SettingsFor("net8.0"));
-        await FetchPacksAsync(SettingsFor("net10.0"), AppHostSdk);
+        await FetchPacksAsync(SettingsFor("net11.0"), AppHostSdk);
         string[] projects =
         [
             .. Readmes.Select(one => Add(
                 $"{one.Package}-{one.Framework}", [one.Package], PackageReadme.Program(one.Package), SettingsFor(one.Framework))),
-            Add("ReleasedClient", ["Netcd.Client"], File.ReadAllText($"{Programs}/ReleasedClient.cs"), SettingsFor("net10.0")),
-            Add("AppHost", ["Netcd.Aspire.Hosting"], File.ReadAllText($"{Programs}/AppHost.cs"), SettingsFor("net10.0")),
-            Add("ManyStarts", ["Netcd.Testing"], File.ReadAllText($"{Programs}/ManyStarts.cs"), SettingsFor("net10.0")),
+            Add("ReleasedClient", ["Netcd.Client"], File.ReadAllText($"{Programs}/ReleasedClient.cs"), SettingsFor("net11.0")),
+            Add("AppHost", ["Netcd.Aspire.Hosting"], File.ReadAllText($"{Programs}/AppHost.cs"), SettingsFor("net11.0")),
+            Add("ManyStarts", ["Netcd.Testing"], File.ReadAllText($"{Programs}/ManyStarts.cs"), SettingsFor("net11.0")),
         ];
         Write("projects/All.slnx", $"<Solution>{string.Concat(projects.Select(path => $"<Project Path='{path}' />"))}</Solution>");
         await BuildAllAsync();

@@ -53,7 +53,7 @@ public static class GoText
         }
         else if (IsPrintable(rune))
         {
-            quoted.Append(rune.ToString());
+            quoted.Append(rune);
         }
         else if (rune.IsBmp)
         {

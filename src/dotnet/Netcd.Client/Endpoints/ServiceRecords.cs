@@ -1,7 +1,7 @@
 using System.Net;
 using DnsClient;
-using DnsClient.Protocol;
 using Netcd.Client.Endpoints;
+using SrvRecord = DnsClient.Protocol.SrvRecord;
 
 namespace Netcd.Client;
 

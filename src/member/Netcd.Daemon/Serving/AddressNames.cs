@@ -30,7 +30,8 @@ internal static class AddressNames
     internal static async Task<IReadOnlyList<string>> FirstAsync(
         Task<IReadOnlyList<string>> inDns, Func<Task<IReadOnlyList<string>>> ofSystem)
     {
-        if (await Task.WhenAny(inDns, Task.Delay(HeadStart)) == inDns && await inDns is { Count: > 0 } all)
+        await ((Task)inDns).WaitAsync(HeadStart).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (inDns.IsCompleted && await inDns is { Count: > 0 } all)
         {
             return all;
         }

@@ -37,9 +37,10 @@ internal static class BulkLocator
     private static void LocateInOrder(BackendView view, Span<RecordLocation> records)
     {
         var locator = view.OpenLocator();
-        foreach (ref var record in records)
+        for (var i = 0; i < records.Length; i++)
         {
-            locator.Locate(new Revision(record.Position, record.Length), record.Checksum, out record);
+            var record = records[i];
+            locator.Locate(new Revision(record.Position, record.Length), record.Checksum, out records[i]);
         }
     }
 

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
-using Netcd.Native.Tls;
+using TlsSession = Netcd.Native.Tls.TlsSession;
 
 namespace Netcd.Grpc.Server.Accepting;
 

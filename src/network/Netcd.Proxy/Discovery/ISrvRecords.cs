@@ -5,5 +5,5 @@ public interface ISrvRecords
 {
     /// <summary>Returns the records of a name, the preferred ones first.</summary>
     /// <exception cref="SrvException">The name has no SRV records, or no name server answered.</exception>
-    Task<IReadOnlyList<SrvRecord>> LookUpAsync(string name, CancellationToken cancellation);
+    Task<IReadOnlyList<SrvEndpoint>> LookUpAsync(string name, CancellationToken cancellation);
 }

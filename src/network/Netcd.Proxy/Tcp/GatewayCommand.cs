@@ -66,7 +66,7 @@ internal static class GatewayCommand
         }
     }
 
-    private static TcpProxy Start(Invocation invocation, IPEndPoint listen, IReadOnlyList<SrvRecord> endpoints)
+    private static TcpProxy Start(Invocation invocation, IPEndPoint listen, IReadOnlyList<SrvEndpoint> endpoints)
     {
         var log = new ProxyLog(invocation.Console, TimeProvider.System, "tcpproxy/userspace.go");
         var delay = invocation.Duration("retry-delay");
@@ -101,7 +101,7 @@ internal static class GatewayCommand
         return new IPEndPoint(WildcardAddress.Widen(addresses[0]), listen.Port);
     }
 
-    private static async Task<IReadOnlyList<SrvRecord>> EndpointsAsync(Invocation invocation, EndpointSearch search)
+    private static async Task<IReadOnlyList<SrvEndpoint>> EndpointsAsync(Invocation invocation, EndpointSearch search)
     {
         try
         {
@@ -118,11 +118,11 @@ internal static class GatewayCommand
             throw StartRefusal.Line(invocation, problem.Message);
         }
 
-        var endpoints = new List<SrvRecord>();
+        var endpoints = new List<SrvEndpoint>();
         foreach (var text in invocation.List("endpoints"))
         {
             endpoints.Add(MemberEndpoint.TryParse(text, out var endpoint)
-                ? new SrvRecord(endpoint)
+                ? new SrvEndpoint(endpoint)
                 : throw StartRefusal.OutputLine(
                     invocation, $"error parsing endpoint \"{EndpointSecrets.Hide(text)}\""));
         }
@@ -132,7 +132,7 @@ internal static class GatewayCommand
 
     // A gateway that forwards to itself would create connections without end.
     private static async Task CheckLoopAsync(
-        IReadOnlyList<SrvRecord> endpoints, IPEndPoint listen, Invocation invocation)
+        IReadOnlyList<SrvEndpoint> endpoints, IPEndPoint listen, Invocation invocation)
     {
         foreach (var (endpoint, _, _) in endpoints)
         {

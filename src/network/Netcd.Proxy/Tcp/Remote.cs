@@ -7,11 +7,11 @@ using Netcd.Proxy.Discovery;
 namespace Netcd.Proxy.Tcp;
 
 /// <summary>An endpoint, and whether the last connection to it succeeded.</summary>
-internal sealed class Remote(SrvRecord record)
+internal sealed class Remote(SrvEndpoint record)
 {
     private volatile bool _isActive = true;
 
-    public SrvRecord Record { get; } = record;
+    public SrvEndpoint Record { get; } = record;
 
     public MemberEndpoint Endpoint => Record.Target;
 

@@ -9,7 +9,7 @@ public sealed record TcpProxyOptions
     public required IPEndPoint Listen { get; init; }
 
     /// <summary>The endpoints to forward to, with priorities and weights if they come from DNS.</summary>
-    public required IReadOnlyList<SrvRecord> Endpoints { get; init; }
+    public required IReadOnlyList<SrvEndpoint> Endpoints { get; init; }
 
     /// <summary>How long an endpoint is skipped after it did not answer; zero means five minutes.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMinutes(1);

@@ -43,9 +43,16 @@ internal static class FrameworkTls
             await stream.AuthenticateAsClientAsync(settings, cancellation).ConfigureAwait(false);
             return (stream, stream.NegotiatedApplicationProtocol.ToString());
         }
-        catch
+        catch (Exception problem)
         {
             await stream.DisposeAsync().ConfigureAwait(false);
+
+            // From .NET 11 on, the framework wraps what the callback throws.
+            if (problem is AuthenticationException { InnerException: AuthenticationException refusal })
+            {
+                throw new AuthenticationException(refusal.Message, refusal);
+            }
+
             throw;
         }
     }

@@ -97,7 +97,7 @@ internal sealed class PrivateKey
         }
     }
 
-    // The import checks that the number leads to the certificate's point. Old tools omit its leading zeros.
+    // Old tools omit the number's leading zeros.
     private static ECDsa EcdsaOf(ReadOnlyMemory<byte> sec1, NistCurve curve, SubjectKey publicKey)
     {
         var fields = new DerReader(sec1, Malformed).Enter();
@@ -117,8 +117,10 @@ internal sealed class PrivateKey
         var ecdsa = OperatingSystem.IsLinux() ? new ECDsaOpenSsl() : ECDsa.Create();
         try
         {
+            // The import does not check that the number leads to the certificate's point. A signature does.
             ecdsa.ImportParameters(parameters);
-            return ecdsa;
+            var hash = SHA256.HashData([]);
+            return ecdsa.VerifyHash(hash, ecdsa.SignHash(hash)) ? ecdsa : throw new CryptographicException(Mismatch);
         }
         catch (Exception problem) when (problem is CryptographicException or PlatformNotSupportedException)
         {

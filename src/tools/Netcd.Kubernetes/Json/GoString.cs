@@ -64,7 +64,7 @@ internal static class GoString
         {
             if (Rune.DecodeFromUtf8(bytes, out var rune, out var length) == System.Buffers.OperationStatus.Done)
             {
-                text.Append(rune.ToString());
+                text.Append(rune);
             }
             else
             {

@@ -30,7 +30,7 @@ internal sealed class DumpText(bool isFull)
             }
             else if (rune.Value is '"' or '\\')
             {
-                quoted.Append('\\').Append(rune.ToString());
+                quoted.Append('\\').Append(rune);
             }
             else if (Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format
                 or UnicodeCategory.OtherNotAssigned or UnicodeCategory.LineSeparator)
@@ -42,7 +42,7 @@ internal sealed class DumpText(bool isFull)
             }
             else
             {
-                quoted.Append(rune.ToString());
+                quoted.Append(rune);
             }
 
             text = text[length..];

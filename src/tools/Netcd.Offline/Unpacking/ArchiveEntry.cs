@@ -26,7 +26,7 @@ internal sealed record ArchiveEntry(string Name, long Length, Func<Stream> Open)
                 yield return new ArchiveEntry(
                     Normalize(entry.FullName),
                     entry.Length,
-                    () => new EntryStream(data = OpenData(entry), entry.Length, entry.Crc32));
+                    () => new EntryStream(data = OpenData(entry), entry.Length));
             }
             finally
             {
@@ -49,7 +49,7 @@ internal sealed record ArchiveEntry(string Name, long Length, Func<Stream> Open)
             if (entry is { DataStream: { } data, EntryType: not TarEntryType.GlobalExtendedAttributes })
             {
                 yield return new ArchiveEntry(
-                    Normalize(entry.Name), entry.Length, () => new EntryStream(data, entry.Length, checksum: null));
+                    Normalize(entry.Name), entry.Length, () => new EntryStream(data, entry.Length));
             }
         }
     }

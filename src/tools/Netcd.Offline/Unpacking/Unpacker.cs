@@ -205,6 +205,8 @@ internal sealed class Unpacker : IDisposable
         AgeException or NotSupportedException => problem.Message,
         InvalidDataException when problem.Message.Contains("Central Directory", StringComparison.OrdinalIgnoreCase) =>
             "is truncated or damaged: the list of files at its end cannot be read",
+        InvalidDataException when problem.Message.Contains("CRC32", StringComparison.Ordinal) =>
+            "is damaged: it does not match its checksum",
         ZstdException { Code: ZSTD_ErrorCode.ZSTD_error_frameParameter_windowTooLarge } =>
             "needs too much memory to unpack: decompress it with zstd -d --long=31 first",
         InvalidDataException or ZstdException => $"is damaged: {problem.Message}",

@@ -107,7 +107,7 @@ public sealed class EndpointFailOverTests
 
         member.IsAway = true;
         var opening = client.OpenStreamAsync("/etcdserverpb.Watch/Watch", WatchResponse.Parser);
-        await Task.WhenAny(opening, Task.Delay(dialTimeout * 2));
+        await Task.Delay(dialTimeout * 2);
         Assert.False(opening.IsCompleted);
         member.IsAway = false;
         using var stream = await opening.WaitAsync(TimeSpan.FromMinutes(1));

@@ -28,7 +28,7 @@ public sealed class ProxyProgramTests
 
     private sealed class SilentRecords : ISrvRecords
     {
-        public Task<IReadOnlyList<SrvRecord>> LookUpAsync(string name, CancellationToken cancellation) =>
-            new TaskCompletionSource<IReadOnlyList<SrvRecord>>().Task.WaitAsync(cancellation);
+        public Task<IReadOnlyList<SrvEndpoint>> LookUpAsync(string name, CancellationToken cancellation) =>
+            new TaskCompletionSource<IReadOnlyList<SrvEndpoint>>().Task.WaitAsync(cancellation);
     }
 }

@@ -161,7 +161,8 @@ internal static class DoctorCommand
         for (var seconds = 0; console.IsErrorTerminal && !work.IsCompleted; seconds++)
         {
             console.ShowProgress($"Watching the members: {seconds} of at most {options.Timeout.TotalSeconds:0} s");
-            await Task.WhenAny(work, Task.Delay(TimeSpan.FromSeconds(1)));
+            await ((Task)work).WaitAsync(TimeSpan.FromSeconds(1))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         console.HideProgress();

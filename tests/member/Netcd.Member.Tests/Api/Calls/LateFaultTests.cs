@@ -105,7 +105,7 @@ public sealed class LateFaultTests
         while (!done.IsCompleted)
         {
             api.Time.Advance(TimeSpan.FromMilliseconds(500));
-            await Task.WhenAny(done, Task.Delay(5));
+            await Task.Delay(5);
         }
     }
 }

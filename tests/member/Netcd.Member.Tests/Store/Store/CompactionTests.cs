@@ -391,7 +391,7 @@ public sealed class CompactionTests
 
         compacted.FinishCompaction();
         var hash = opened.Store.HashKeyValuesAsync(0);
-        await Task.WhenAny(hash, Task.Delay(50));
+        await Task.Delay(50);
         Assert.False(hash.IsCompleted);
         opened.FinishCompaction();
 

@@ -65,7 +65,7 @@ public sealed class StoreFixtureTests
     [Fact]
     public void Every_key_of_a_Go_database_reads_as_etcdctl_showed_it()
     {
-        var expected = JsonDocument.Parse(Extract("etcd-3.5.30-datadir", "expected-kvs.json")).RootElement.GetProperty("kvs");
+        var expected = JsonElement.Parse(Extract("etcd-3.5.30-datadir", "expected-kvs.json")).GetProperty("kvs");
         using var opened = TestStore.Open(Load("etcd-3.5.30-datadir", "data/member/snap/db"));
         Assert.Equal(
             StoreStatus.Ok,

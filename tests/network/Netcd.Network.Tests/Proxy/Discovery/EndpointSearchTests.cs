@@ -23,8 +23,8 @@ public sealed class EndpointSearchTests : IDisposable
     [Fact]
     public async Task Servers_with_and_without_TLS_are_found()
     {
-        _records.Answers["_etcd-client-ssl-blue._tcp.example.com"] = [new SrvRecord(new MemberEndpoint("a", 1), 1, 2)];
-        _records.Answers["_etcd-client-blue._tcp.example.com"] = [new SrvRecord(new MemberEndpoint("b", 2))];
+        _records.Answers["_etcd-client-ssl-blue._tcp.example.com"] = [new SrvEndpoint(new MemberEndpoint("a", 1), 1, 2)];
+        _records.Answers["_etcd-client-blue._tcp.example.com"] = [new SrvEndpoint(new MemberEndpoint("b", 2))];
         var found = await FindAsync("example.com", "blue", isInsecure: true);
         Assert.Equal(["https://a:1", "http://b:2"], found.Select(static one => one.Url));
         Assert.Equal((1, 2), (found[0].Record.Priority, found[0].Record.Weight));
@@ -33,7 +33,7 @@ public sealed class EndpointSearchTests : IDisposable
     [Fact]
     public async Task Plaintext_servers_are_used_only_if_allowed()
     {
-        _records.Answers["_etcd-client._tcp.example.com"] = [new SrvRecord(new MemberEndpoint("b", 2))];
+        _records.Answers["_etcd-client._tcp.example.com"] = [new SrvEndpoint(new MemberEndpoint("b", 2))];
         Assert.Empty(await FindAsync("example.com", "", isInsecure: false));
         Assert.Contains(
             "failed to validate discovered endpoints", Encoding.UTF8.GetString(_error.ToArray()));
@@ -61,9 +61,9 @@ public sealed class EndpointSearchTests : IDisposable
 
     private sealed class FakeRecords : ISrvRecords
     {
-        public Dictionary<string, IReadOnlyList<SrvRecord>> Answers { get; } = new(StringComparer.Ordinal);
+        public Dictionary<string, IReadOnlyList<SrvEndpoint>> Answers { get; } = new(StringComparer.Ordinal);
 
-        public Task<IReadOnlyList<SrvRecord>> LookUpAsync(string name, CancellationToken cancellation) =>
+        public Task<IReadOnlyList<SrvEndpoint>> LookUpAsync(string name, CancellationToken cancellation) =>
             Answers.TryGetValue(name, out var records)
                 ? Task.FromResult(records)
                 : throw new SrvException($"no {name}");

@@ -47,7 +47,7 @@ public sealed class RemotePickerTests
         [.. remotes.Select(static remote => Make(remote.Host, remote.Priority, remote.Weight))], new Random(1));
 
     private static Remote Make(string host, int priority, int weight) =>
-        new(new SrvRecord(new MemberEndpoint(host, 1), priority, weight));
+        new(new SrvEndpoint(new MemberEndpoint(host, 1), priority, weight));
 
     private static string? Name(Remote? remote) => remote?.Endpoint.Host;
 

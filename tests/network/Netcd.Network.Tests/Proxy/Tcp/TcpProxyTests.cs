@@ -32,7 +32,7 @@ public sealed class TcpProxyTests : IDisposable
         await using var proxy = new TcpProxy(new TcpProxyOptions
         {
             Listen = new IPEndPoint(IPAddress.Loopback, 0),
-            Endpoints = [new SrvRecord(_first.Endpoint, 0, 0)],
+            Endpoints = [new SrvEndpoint(_first.Endpoint, 0, 0)],
             RetryDelay = TimeSpan.FromDays(365),
         });
         Assert.Equal("1x", await AskAsync(proxy));
@@ -120,7 +120,7 @@ public sealed class TcpProxyTests : IDisposable
         await using var proxy = new TcpProxy(
             new TcpProxyOptions
             {
-                Listen = new IPEndPoint(IPAddress.Loopback, 0), Endpoints = [new SrvRecord(_first.Endpoint)],
+                Listen = new IPEndPoint(IPAddress.Loopback, 0), Endpoints = [new SrvEndpoint(_first.Endpoint)],
             },
             (listener, stop) => ++attempts <= 2
                 ? throw new SocketException((int)SocketError.TooManyOpenSockets)
@@ -132,7 +132,7 @@ public sealed class TcpProxyTests : IDisposable
     public async Task The_system_probes_both_sides_of_a_quiet_connection()
     {
         Socket? incoming = null;
-        var record = new SrvRecord(_first.Endpoint);
+        var record = new SrvEndpoint(_first.Endpoint);
         await using var proxy = new TcpProxy(
             new TcpProxyOptions { Listen = new IPEndPoint(IPAddress.Loopback, 0), Endpoints = [record] },
             async (listener, stop) => incoming = await listener.AcceptSocketAsync(stop));
@@ -173,7 +173,7 @@ public sealed class TcpProxyTests : IDisposable
     private TcpProxy Start(TimeProvider time, ConcurrentQueue<string>? log = null) => new(new TcpProxyOptions
     {
         Listen = new IPEndPoint(IPAddress.Loopback, 0),
-        Endpoints = [new SrvRecord(_first.Endpoint), new SrvRecord(_second.Endpoint)],
+        Endpoints = [new SrvEndpoint(_first.Endpoint), new SrvEndpoint(_second.Endpoint)],
         Time = time,
         Log = (_, message, endpoint) => log?.Enqueue($"{message} {endpoint}"),
     });
