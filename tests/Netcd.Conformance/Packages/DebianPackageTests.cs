@@ -80,6 +80,25 @@ public sealed class DebianPackageTests(DebianPackages packages) : IClassFixture<
     }
 
     [Fact]
+    public async Task An_upgrade_is_refused_on_a_processor_below_x86_64_v2()
+    {
+        var lines = await packages.RunOnCopyOfSystemAsync("""
+            dpkg --install /run/netcd/*.deb
+            installed=$(stat -c %i /usr/bin/etcd)
+            echo 'flags : fpu sse sse2 pni cx16 lahf_lm' > /run/cpuinfo
+            mount --bind /run/cpuinfo /proc/cpuinfo
+            export DPKG_MAINTSCRIPT_ARCH=amd64
+            /var/lib/dpkg/info/netcd-server.preinst upgrade 2>&1 | grep -o 'lacks [a-z]*' || true
+            if [ "$(dpkg --print-architecture)" = amd64 ]; then
+              if dpkg --install /run/netcd/netcd-server*.deb; then exit 1; fi
+            fi
+            [ "$(stat -c %i /usr/bin/etcd)" = "$installed" ]
+            dpkg-query --show --showformat='${Status}\n' netcd-server
+            """);
+        Assert.Equal(["lacks popcnt", "install ok installed"], lines);
+    }
+
+    [Fact]
     public async Task Backup_is_off_by_default_runs_with_the_command_of_its_unit_and_survives_a_purge()
     {
         var lines = await packages.RunOnCopyOfSystemAsync("""
