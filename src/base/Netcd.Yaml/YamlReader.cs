@@ -100,7 +100,8 @@ public sealed class YamlReader
             Scalar scalar => YamlScalar.Resolve(scalar),
             SequenceStart => ReadList(depth + 1),
             _ => ReadMap(depth + 1),
-        } with { Line = start.Start.Line, Column = start.Start.Column };
+        };
+        node = node with { Line = start.Start.Line, Column = start.Start.Column };
         if (!start.Anchor.IsEmpty)
         {
             _anchors[start.Anchor] = new Anchored(node, _values - values, _deepest - depth);

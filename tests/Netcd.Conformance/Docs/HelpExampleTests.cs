@@ -136,7 +136,7 @@ public sealed partial class HelpExampleTests : IAsyncLifetime
     {
         await ShellAsync("""
             rm -r /var/lib/etcd restored; mount -t tmpfs tmpfs /run; mkdir -p /run/systemd/system stand-ins
-            printf '[Service]\nExecStart=etcd --data-dir=/var/lib/etcd\n' > /run/systemd/system/etcd.service
+            printf '[Service]\nExecStart=etcd --data-dir=/var/lib/etcd --initial-cluster-state=existing\n' > /run/systemd/system/etcd.service
             ln -s /bin/false stand-ins/systemctl; PATH=$PWD/stand-ins:$PATH
             for folder in /var/lib/etcd restored; do etcdutl snapshot restore snapshot.db --data-dir=$folder 2> /dev/null; done
             """);

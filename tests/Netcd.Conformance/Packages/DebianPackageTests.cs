@@ -53,7 +53,7 @@ public sealed class DebianPackageTests(DebianPackages packages) : IClassFixture<
             systemctl is-enabled etcd || true
             systemd-analyze verify --man=no etcd.service 2>&1 | sed -n /etcd/p
 
-            for page in etcd:--listen-peer-urls etcd:--retry-delay etcdctl:--ignore-lease etcdutl:--skip-hash-check; do
+            for page in etcd:--listen-peer-urls etcd:--retry-delay etcdctl:--{ignore-lease,expect-cluster} etcdutl:--skip-hash-check; do
               zcat /usr/share/man/man1/${page%:*}.1.gz | groff -man -Tascii -P-cbou > /run/page
               grep -om1 -e ${page#*:} /run/page
             done
@@ -73,7 +73,7 @@ public sealed class DebianPackageTests(DebianPackages packages) : IClassFixture<
         Assert.Equal(
             [
                 "netcd-server\t1.2.3~rc.1", "etcd 700", "root 644", "enabled", "disabled",
-                "--listen-peer-urls", "--retry-delay", "--ignore-lease", "--skip-hash-check",
+                "--listen-peer-urls", "--retry-delay", "--ignore-lease", "--expect-cluster", "--skip-hash-check",
                 "--data-dir", "/var/lib/etcd/data",
             ],
             lines);

@@ -54,7 +54,9 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         Directory.CreateDirectory($"{cluster.DataDirectory('a')}/member/wal/ffffffffffffffff-0000000000000000.wal");
         await cluster.StartAsync("bc");
         AssertRefused("a quorum lives", await cluster.RecoverAsync('a', "--yes"));
-        AssertRefused("--undo\nStart a", await cluster.CtlAsync("recover", $"--data-dir={cluster.DataDirectory('a')}"));
+        var advice = await cluster.CtlAsync("recover", $"--data-dir={cluster.DataDirectory('a')}");
+        AssertRefused("a quorum lives", advice);
+        Assert.Matches("--undo --expect-cluster=[0-9a-f]+ --expect-member=[0-9a-f]+\nStart a", advice.Error);
         await cluster.KillAsync("bc");
         await cluster.LaunchAsync('a');
         Assert.NotEqual(0, await cluster['a'].WaitForExitAsync());
