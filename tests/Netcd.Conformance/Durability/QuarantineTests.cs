@@ -222,7 +222,9 @@ public sealed partial class QuarantineTests
         var removal = (await AdviceAsync(removed, "remove")).Split(' ');
 
         // A member accepts a change only after it has been connected to its peers for five seconds.
-        await EtcdCluster.UntilAsync("the removal fails", async () => (await cluster.Ctl(sound).RunAsync(removal)).ExitCode == 0);
+        var environment = new Dictionary<string, string>(Etcdctl.PatientEnvironment, StringComparer.Ordinal) { ["ETCDCTL_ENDPOINTS"] = sound.ClientUrl };
+        await EtcdCluster.UntilAsync(
+            "the removal fails", async () => (await ProcessRunner.RunAsync(Programs.NetcdCtl, removal, "", environment)).ExitCode == 0);
         await cluster.DropAsync(removed);
         replaced.InitialCluster = $"{sound.Name}={sound.PeerUrl},{replaced.Name}={replaced.PeerUrl}";
         await ReplaceAsync(cluster, replaced, await AdviceAsync(replaced, "replace"));

@@ -52,7 +52,7 @@ public static class RepairText
             return missing.Count == 0
                 ? $"{first}. If it stays in quarantine, run: {ReplaceCommand(options.Name, core.ClusterId)}"
                 : $"{first}. If they are in quarantine too, remove this one, and add it again when the rest serve; "
-                    + $"run: etcdctl member remove {core.Id} --expect-cluster={core.ClusterId:x}";
+                    + $"with netcd's etcdctl, run: etcdctl member remove {core.Id} --expect-cluster={core.ClusterId:x}";
         }
 
         // Of two voters, each has all committed entries. The only voter can go on with a damaged value.
