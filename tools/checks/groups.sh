@@ -64,6 +64,9 @@ group_lint() {
   check 40m "format" dotnet format whitespace src --folder --verify-no-changes
   # Any change of the product can break these, and only the group "simulation" builds them.
   check 1m "patches of planted faults" tests/plants check
+  # The tests publish what they have built for two frameworks. On its own, ./publish restores the libraries for one.
+  check 10m "restore for one framework" dotnet restore src/Programs.slnf -v q -p:NetcdOneFramework=true \
+    --artifacts-path "$PWD/artifacts/one-framework"
   for linter in shellcheck ruff mypy; do
     if [ ! -e .git ]; then
       lack $linter "it needs a git checkout"
