@@ -79,21 +79,23 @@ public sealed class DebianPackageTests(DebianPackages packages) : IClassFixture<
             lines);
     }
 
-    [Fact]
-    public async Task An_upgrade_is_refused_on_a_processor_below_x86_64_v2()
+    [Theory]
+    [InlineData("netcd-server", "etcd")]
+    [InlineData("netcd-client", "etcdctl")]
+    public async Task An_upgrade_is_refused_on_a_processor_below_x86_64_v2(string package, string program)
     {
-        var lines = await packages.RunOnCopyOfSystemAsync("""
+        var lines = await packages.RunOnCopyOfSystemAsync($$"""
             dpkg --install /run/netcd/*.deb
-            installed=$(stat -c %i /usr/bin/etcd)
+            installed=$(stat -c %i /usr/bin/{{program}})
             echo 'flags : fpu sse sse2 pni cx16 lahf_lm' > /run/cpuinfo
             mount --bind /run/cpuinfo /proc/cpuinfo
             export DPKG_MAINTSCRIPT_ARCH=amd64
-            /var/lib/dpkg/info/netcd-server.preinst upgrade 2>&1 | grep -o 'lacks [a-z]*' || true
-            if [ "$(dpkg --print-architecture)" = amd64 ]; then
-              if dpkg --install /run/netcd/netcd-server*.deb; then exit 1; fi
+            /var/lib/dpkg/info/{{package}}.preinst upgrade 2>&1 | grep -o 'lacks [a-z]*' || true
+            if [ "$(command dpkg --print-architecture)" = amd64 ]; then
+              if dpkg --install /run/netcd/{{package}}*.deb; then exit 1; fi
             fi
-            [ "$(stat -c %i /usr/bin/etcd)" = "$installed" ]
-            dpkg-query --show --showformat='${Status}\n' netcd-server
+            [ "$(stat -c %i /usr/bin/{{program}})" = "$installed" ]
+            dpkg-query --show --showformat='${Status}\n' {{package}}
             """);
         Assert.Equal(["lacks popcnt", "install ok installed"], lines);
     }
