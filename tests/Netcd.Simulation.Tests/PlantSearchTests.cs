@@ -17,6 +17,7 @@ public sealed class PlantSearchTests
             Plant.QuarantineForgotten, Plant.RecordNotChecked, Plant.MajorityIgnored, Plant.KeysUnderWayNotCounted,
             Plant.FailedSyncTrusted, Plant.ScrubReadsCache, Plant.QuarantineNeverEnds, Plant.UncheckedDataConfirmed,
             Plant.ProbeRepeatsEntries, Plant.StallStopsRenewals, Plant.LeaseClockRunsSlow, Plant.SlowMemberTakesLead,
+            Plant.PauseCountsAgainstLeases,
         ];
 
         var search = (await SimulatorOutput.RunPlantedAsync($"--find-plants={string.Join(',', plants)} --seeds=1..1000")).With(0);
