@@ -30,6 +30,10 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
     private readonly SimClient _client = new(side, side.Root);
     private readonly HashSet<Term> _terms = [];
     private List<MemberLink> _voters = [];
+
+    // The leader's term at the last look, if it stood still then with too many unwritten entries. And how many such terms have ended.
+    private Term? _termAtLimit;
+    private int _termsLostAtLimit;
     private TimeSpan _renewedAt;
     private TimeSpan _expiringSince;
     private bool _mayRenewalsWait;
@@ -69,7 +73,9 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
         // Each voter may lead and turn out to be slow. If leading makes it slow, or it has a priority, it may do so again after each rest.
         var rounds = _leadersDisk is null && World.Setup.LeaderPriorities.Count <= 1 ? 1
             : Enumerable.Range(0, 9).Count(rests => Enumerable.Range(1, rests).Sum(LeadPolicy.Rest) < 40);
-        if (_terms.Count > (rounds * _voters.Count) + 2)
+
+        // A leader that stands still is deposed, as in etcd. The election may choose a member that has to hand over again.
+        if (_terms.Count > (rounds * _voters.Count) + 2 + (2 * _termsLostAtLimit))
         {
             World.Fail("lead settles", $"{_terms.Count} terms had a leader, although the disks did not change");
         }
@@ -129,6 +135,12 @@ internal sealed class SteadyDisks(ClientSide side, KeyRequests requests, LeaseOp
         if (leader is null || _terms.Add(leader.Member.Term) || !IsQuick(leader) || runs.Count(IsQuick) <= _voters.Count / 2)
         {
             _expiringSince = World.Now;
+        }
+
+        if (leader is not null)
+        {
+            _termsLostAtLimit += _termAtLimit is { } term && term != leader.Member.Term ? 1 : 0;
+            _termAtLimit = leader.Member.RaftLoop.Writes.IsFull ? leader.Member.Term : null;
         }
 
         if (_leadersDisk is { } slow)

@@ -135,7 +135,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
 
     /// <summary>Whether a member needs a snapshot from a leader in quarantine, which can send none.</summary>
     public bool IsStranded(MemberRun run) => world.Cluster.Running.Any(leader =>
-        leader.Member.State.LacksDatabase && leader.Member.Leader == leader.Member.Id && run.Member.RaftLog.LastIndex.Next < leader.Member.RaftLog.FirstIndex);
+        leader.Member.State.LacksDatabase && leader.Member.Leader == leader.Member.Id && NeedsSnapshot(run, leader));
 
     public string Describe() => string.Concat(_suspects.Keys.Select(static machine =>
         $"{machine.Name} waits for a repair ({(machine.Run is { IsOpen: true } run ? run.Member.Damage.Obstacle : null)})\n"));
@@ -150,6 +150,14 @@ internal sealed class DatabaseDamages(World world, Prng prng)
         _strikes[machine] = _strikes.GetValueOrDefault(machine) + 1;
         _unrepaired.Add(machine);
         _lifted.Remove(machine);
+    }
+
+    // The follower's log ends before the leader's begins, or has another leader's entry there.
+    private static bool NeedsSnapshot(MemberRun follower, MemberRun leader)
+    {
+        var (own, offered) = (follower.Member.RaftLog, leader.Member.RaftLog);
+        var before = offered.FirstIndex.Previous;
+        return own.LastIndex < before || (own.TryGetTerm(before, out var term) && offered.TryGetTerm(before, out var wanted) && term != wanted);
     }
 
     private static bool IsSoundAgain(MemberRun run) => run.Member.Damage.Mark.ShowsInChecksums && IsWhole(run.Machine) && IsSealed(run.Machine)
