@@ -26,6 +26,13 @@ public sealed class FailingDeviceTests
         Assert.NotEqual(0, (await cluster.Ctl().RunAsync("put", "refused", new string('v', 40_000))).ExitCode);
         Assert.NotEqual(0, await member.Server.WaitForExitAsync());
         await disk.RecoverAsync();
+
+        // If the failure meets the zeroing ahead of the log, ext4 may let no program read the file until a reboot.
+        if ((await ProcessRunner.RunAsync("cksum", [$"{disk.Root}/{Segment}"])).ExitCode != 0)
+        {
+            await disk.RebootAsync();
+        }
+
         await member.StartAsync();
         await member.Client.PutAsync("later", "acknowledged");
         await member.StopAsync();
@@ -33,6 +40,7 @@ public sealed class FailingDeviceTests
         await member.StartAsync();
 
         Assert.Equal("later\nacknowledged\n", await cluster.Ctl().OkAsync("get", "later"));
+        Assert.Equal($"alice\n{Value}\n", await cluster.Ctl().OkAsync("get", "alice"));
     }
 
     [Theory]
