@@ -22,7 +22,7 @@ def restore(checkup, machine, backup, *flags):
         f"--initial-advertise-peer-urls={machine.peer_url}", *flags])).succeeds(), "restore")
 
 
-@incident("m-0 has more than the others", rule="unequal-data", server="go", layouts=("kubeadm", "http-port"),
+@incident("m-1 and m-2 lack the writes", rule="unequal-data", server="go", layouts=("kubeadm", "http-port"),
           is_cured=True)
 def restored_on_one_member(checkup):
     """The others start empty. They are the majority, but only the first has the keys."""
@@ -35,9 +35,27 @@ def restored_on_one_member(checkup):
     for one in checkup.machines:
         one.start()
     need(until(stage.is_whole), "start the members")
-    checkup.applies = "data of m-0 is right"
-    checkup.before["data of m-0 is right"] = lambda: [one.wipe() for one in checkup.machines]
+    checkup.applies = "you lose no write"
+    checkup.before["you lose no write"] = lambda: [one.wipe() for one in checkup.machines]
     checkup.after["On the machine of m-2"] = lambda: [one.start() for one in checkup.machines]
+
+
+@incident("The data of m-0 differs", rule="unequal-data", server="go", is_cured=True)
+def one_member_from_old_backup(checkup):
+    """It applies the leader's whole log once more, and so has the highest revision."""
+    stage, backup, member = checkup.stage, checkup.stage.root / "backup.db", checkup.machines[0]
+    need(stage.ask(member, "snapshot", "save", backup, seconds=20), "save a backup")
+    checkup.judge.write(member, "late")
+    for one in checkup.machines:
+        await_keys(checkup, one)
+    for one in checkup.machines:
+        one.stop()
+    member.wipe()
+    restore(checkup, member, backup)
+    for one in checkup.machines:
+        one.start()
+    need(until(stage.is_whole), "start the members")
+    checkup.applies, checkup.skips = "keep the data of m-1 and m-2", "On the machine of"
 
 
 @incident("The data of m-1 differs", rule="unequal-data", layouts=("kubeadm", "http-port"), is_cured=True)

@@ -107,7 +107,7 @@ internal static class DamageRules
     {
         var sick = cluster.Answering.Where(one => damaged.Contains(one.Member)).ToList();
         var voters = cluster.Answering.Except(sick).Where(static one => one.Member.IsVoter).ToList();
-        var sound = voters.Where(one => one.Member.HasQuorum && !sick.Exists(other => DataRules.HasMore(other, one)))
+        var sound = voters.Where(one => one.Member.HasQuorum && !sick.Exists(other => Fork.IsAhead(other, one)))
             .CountBy(static one => one.Seen.Hash?.Hash ?? 0).Select(static one => one.Value).DefaultIfEmpty().Max();
         if (sound < cluster.Quorum)
         {

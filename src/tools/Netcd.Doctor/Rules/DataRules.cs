@@ -1,7 +1,6 @@
 using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
-using Netcd.Doctor.Survivors;
 
 namespace Netcd.Doctor.Rules;
 
@@ -22,25 +21,23 @@ internal static class DataRules
         var learners = cluster.Answering.Where(one => IsUnequalLearner(cluster, one)).ToList();
         if (alarms.Count > 0 || sides.Count > 1 || lacking.Count > 0 || learners.Count > 0)
         {
-            // Only a quorum that agrees shows which side is wrong, and only if it has as much as the other side.
             var agreeing = (sides.Count > 1 ? sides[0] : cluster.Answering.Except(learners))
                 .Where(one => one.Member.IsVoter && !Lacking(cluster, one).Any()).ToList();
-            List<AnsweringMember> odd = agreeing.Count < cluster.Quorum ? []
-                :
+            List<AnsweringMember> odd = agreeing.Count >= cluster.Quorum
+                ?
                 [
                     .. cluster.Answering.Except(agreeing).Where(one => learners.Contains(one)
                         || Lacking(cluster, one).Any() || sides.Skip(1).Any(side => side.Contains(one))),
-                ];
-            var fuller = cluster.Answering.Where(one => odd.Contains(one) || (odd.Count == 0 && lacking.Count > 0))
-                .Where(one => cluster.Answering.Except(odd).Any(other => other.Member.IsVoter && HasMore(one, other)))
-                .MaxBy(static one => one.Status.Revision);
+                ]
+                : [.. cluster.Answering.Where(one => lacking.Count > 0 && !Lacking(cluster, one).Any())];
+            var fork = Fork.Of(cluster, odd);
             yield return new Finding(
                 alarms.Count > 0 ? "corrupt" : "unequal-data",
                 Severity.Critical,
-                (fuller is not null ? $"The members' data differs: {fuller} has more than the others."
-                    : odd.Count > 0 ? $"The data of {Phrases.List(odd)} differs from that of the other members."
+                (fork?.Summary ?? (odd.Count > 0
+                    ? $"The data of {Phrases.List(odd)} differs from that of the other members."
                     : sides.Count > 1 || lacking.Count > 0 ? "The members' data differs."
-                    : "A member found that the members' data differs.")
+                    : "A member found that the members' data differs."))
                 + (alarms.Count > 0 ? " The CORRUPT alarm is raised." : ""))
             {
                 Evidence =
@@ -52,15 +49,15 @@ internal static class DataRules
                         + $"revision {side.First().Seen.Hash?.Revision}."),
                     .. learners.Select(static one =>
                         $"The learner {one} has other keys or values at revision {one.Seen.Checksum?.Revision}."),
-                    .. fuller is null ? lacking : cluster.Answering.Select(Holdings),
+                    .. fork is null ? lacking : cluster.Answering.Select(Holdings),
                 ],
                 Consequence = alarms.Count > 0
                     ? "The cluster refuses writes while the alarm is raised."
                     : "Clients get different answers from different members.",
                 Next =
                 [
-                    .. fuller is not null ? RestoreFrom(cluster, fuller) : Cure(cluster, odd),
-                    .. alarms.Count > 0 && fuller is null
+                    .. fork?.Ways() ?? Cure(cluster, agreeing.Count >= cluster.Quorum ? odd : []),
+                    .. alarms.Count > 0
                         ? [new Remedy("When all hashes agree, disarm the alarm.", cluster.Etcdctl("alarm disarm"))]
                         : Array.Empty<Remedy>(),
                 ],
@@ -79,17 +76,10 @@ internal static class DataRules
     public static bool IsUnequalLearner(ClusterView cluster, AnsweringMember member) =>
         ChecksumFor(cluster, member) is { } expected && expected != member.Seen.Checksum;
 
-    // In a busy cluster this may be chance, which only makes the advice more careful. A restore can raise the revision
-    // of older data, so the keys count too.
-    public static bool HasMore(AnsweringMember member, AnsweringMember other) =>
-        (member.FirstStatus.Revision > other.FirstStatus.Revision && member.Status.Revision > other.Status.Revision)
-        || (member.Pages.Count > 0 && other.Pages.Count > 0 && member.Pages.Zip(other.Pages)
-            .All(static pair => pair.First.Value(MetricNames.Keys) > pair.Second.Value(MetricNames.Keys)));
-
     public static Remedy Save(ClusterView cluster, AnsweringMember member) =>
         new($"Save the data of {member}.", Advice.Snapshot(cluster, member.Seen));
 
-    private static bool IsDamaged(AnsweringMember member) => member.Seen.HashFailure?.Kind == FailureKind.Damaged;
+    public static bool IsDamaged(AnsweringMember member) => member.Seen.HashFailure?.Kind == FailureKind.Damaged;
 
     // What a voter has at the revision of a learner's checksum.
     private static HashSample? ChecksumFor(ClusterView cluster, AnsweringMember learner) => cluster.Answering
@@ -144,38 +134,4 @@ internal static class DataRules
             new("Compare the hashes.", cluster.Etcdctl("endpoint hashkv --cluster")),
             new("Decide which data is right, and restore every member from it. A majority can be wrong."),
         ];
-
-    // A replaced member would get the leader's data, or a log without the keys.
-    private static Remedy[] RestoreFrom(ClusterView cluster, AnsweringMember fuller)
-    {
-        if (!fuller.Member.IsVoter)
-        {
-            return
-            [
-                new Remedy(
-                    $"Replace no member. Stop {fuller}, copy its data directory, and restore from what is right.")
-                    .Stops(cluster, fuller.Member),
-            ];
-        }
-
-        var other = cluster.Answering.First(one => one.Member.IsVoter && HasMore(fuller, one));
-        var (kept, less) = (Advice.SnapshotName(fuller.Seen), Advice.SnapshotName(other.Seen));
-        return
-        [
-            new(
-                $"Replace no member, and stop the clients. {fuller} may have the only copy, as after a restore on one "
-                + "machine. Save its data.",
-                Advice.Snapshot(cluster, fuller.Seen)),
-            Save(cluster, other),
-            new(
-                "List the keys that differ.",
-                $"etcdutl diff --from={CommandText.Quote(less)} --to={CommandText.Quote(kept)} --keys-only"),
-            .. RecoveryAdvice.Restore(
-                $"If the data of {fuller} is right, copy {kept} to all machines",
-                cluster.Members.Select(static one => one.Listed),
-                cluster.ClusterId,
-                $"--from={CommandText.Quote(kept)}"),
-            new($"If the data of the others is right, replace {fuller}, but keep {kept}."),
-        ];
-    }
 }

@@ -10,21 +10,40 @@ public sealed class EvidenceRuleTests
 
     private readonly ObservedCluster _cluster = ObservedCluster.Saved();
 
-    [Theory]
-    [InlineData(30, 0, false)]
-    [InlineData(0, 30, false)] // The others were restored from an older backup, with a raised revision.
-    [InlineData(0, 0, true)]
-    public void A_majority_replaces_a_member_only_if_that_has_no_more(int revisions, int keys, bool isReplaced)
+    [Fact]
+    public void A_member_with_another_hash_at_the_same_revision_is_saved_and_replaced_whatever_its_number_of_keys()
     {
         _cluster[3].Hash = _cluster[1].Hash! with { Hash = 7 };
-        _cluster.Change(3, status => status with { Revision = status.Revision + revisions });
-        Array.ForEach([1, 2, 3], member => _cluster.SetMetric(member, MetricNames.Keys, member == 3 ? keys : 0));
+        Array.ForEach([1, 2, 3], member => _cluster.SetMetric(member, MetricNames.Keys, member == 3 ? 30 : 0));
 
-        var commands = _cluster.Expect(Severity.Critical, "unequal-data").Next.Select(step => step.Command ?? "").ToList();
+        Assert.Collection(
+            _cluster.Expect(Severity.Critical, "unequal-data").Next,
+            step => Assert.Contains($"{_cluster[3].Endpoint} snapshot save", step.Command, StringComparison.Ordinal),
+            step => Assert.Contains("member replace", step.Command, StringComparison.Ordinal));
+    }
 
-        Assert.Contains($"{_cluster[3].Endpoint} snapshot save", commands[0], StringComparison.Ordinal);
-        Assert.Equal(isReplaced, commands.Exists(line => line.Contains("member re", StringComparison.Ordinal)));
-        Assert.Equal(isReplaced ? 0 : 3, commands.Count(line => line.StartsWith("etcdutl restore", StringComparison.Ordinal)));
+    [Theory]
+    [InlineData(10, 40, true, "m3 lacks the writes after revision 10", "m1 and m2, you lose no write", "m3, you lose all writes from revision 11 to 40")]
+    [InlineData(40, 10, true, "m1 and m2 lack the writes after revision 10", "m3, you lose no write", "m1 and m2, you lose all writes from revision 11 to 40")]
+    [InlineData(10, 40, false, "data of m3 differs", "m1 and m2, you lose the writes that only m3 has", "m3, you lose the writes that only m1 and m2 have")]
+    [InlineData(40, 10, false, "data of m3 differs", "m1 and m2, you lose the writes that only m3 has", "m3, you lose the writes that only m1 and m2 have")]
+    public void Members_at_different_revisions_get_both_ways_with_what_each_loses(
+        long ofThird, long ofOthers, bool isSameHistory, string summary, string first, string second)
+    {
+        _cluster.ChangeAll(status => status with { Revision = ofOthers });
+        _cluster.Change(3, status => status with { Revision = ofThird });
+        Array.ForEach([1, 2, 3], member => _cluster[member].Hash = new(10, 0, member == 3 && !isSameHistory ? 7u : 8));
+        Array.ForEach([1, 2, 3], member => _cluster.SetMetric(member, MetricNames.Keys, member == 3 ? 30 : 0));
+
+        var finding = _cluster.Expect(Severity.Critical, "unequal-data");
+
+        Assert.Contains(summary, finding.Summary, StringComparison.Ordinal);
+        Assert.Equal(
+            [$"If you keep the data of {first}", $"If you keep the data of {second}"],
+            finding.Next.Select(step => step.Text.Split(". ")[0]).Where(text => text.StartsWith("If ", StringComparison.Ordinal)));
+        Assert.Matches(
+            "^(.* snapshot save .*\n){2}etcdutl diff (?=[^$]* member replace 61f97220ab052a12)(?=([^$]*etcdutl restore .* --from=61f97220ab052a12){3})",
+            string.Join('\n', finding.Next.Select(step => step.Command)));
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed partial class RuleNameTests
     [
         "action", "du", "prefix", "rule",
         "advertise", "advertises", "are", "backups", "ca", "database", "defrag", "disk", "do", "doctor", "does", "expired", "file", "has",
-        "have", "http", "https", "is", "key", "kind", "learner", "list", "lists", "log", "need", "needs", "next", "off", "peers", "quorum",
+        "have", "http", "https", "is", "key", "kind", "lack", "lacks", "learner", "list", "lists", "log", "need", "needs", "next", "off", "peers", "quorum",
         "reason", "reclaim", "recover", "refuse", "refuses", "returned", "revision", "run", "runs", "salvage", "secret", "serial", "subject", "take", "takes",
         "the", "timedatectl", "voter", "was", "watcher", "were", "write",
     ];
