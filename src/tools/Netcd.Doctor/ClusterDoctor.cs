@@ -2,6 +2,7 @@ using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Doctor.Rules;
+using Netcd.Doctor.Witnesses;
 
 namespace Netcd.Doctor;
 
@@ -12,15 +13,12 @@ public static class ClusterDoctor
     private static readonly Func<ClusterView, IEnumerable<RuleResult>>[] Rules =
     [
         CertificateRules.Refused,
-        CertificateRules.OfPeers,
-        CertificateRules.BehindSilence,
-        PeerPortRules.WrongScheme,
-        IdentityRules.DifferentClusters,
-        SilenceRules.ForeignMembers,
-        LinkRules.StaleUrls,
+        Connections,
         IdentityRules.DifferentVoters,
+        WitnessRules.FullDisks,
         QuorumRules.LostQuorum,
         DamageRules.Databases,
+        WitnessRules.Waiting,
         DataRules.Equality,
         SpaceRules.Quota,
         QuorumRules.StalledWrites,
@@ -77,6 +75,17 @@ public static class ClusterDoctor
         }.Fit(commands.Control);
     }
 
+    private static IEnumerable<RuleResult> Connections(ClusterView cluster)
+    {
+        List<RuleResult> seen =
+        [
+            .. CertificateRules.OfPeers(cluster), .. CertificateRules.BehindSilence(cluster),
+            .. PeerPortRules.WrongScheme(cluster), .. IdentityRules.DifferentClusters(cluster),
+            .. SilenceRules.ForeignMembers(cluster), .. LinkRules.StaleUrls(cluster),
+        ];
+        return [.. seen, .. WitnessRules.PeerErrors(cluster, seen)];
+    }
+
     private static string Healthy(ClusterView cluster) =>
         (cluster.Answering.Count < cluster.Members.Count
             ? $"{cluster.Answering.Count} of {cluster.Members.Count} members could be asked"
@@ -89,6 +98,7 @@ public static class ClusterDoctor
     private static string StateOf(MemberView member) => member.Status switch
     {
         null when member.SharesUrls => $"not reached through {Phrases.List(member.Listed.ClientUrls)}",
+        null when member.Report is { } report => $"{report.State} at {member.Endpoint}",
         null => member.Seen is null ? "has not joined" : $"no answer at {member.Endpoint}",
         var status => $"{RoleOf(status)} at {member.Endpoint}, version {status.Version}, "
             + $"{Phrases.Bytes(status.SizeBytes)}, entry {status.AppliedIndex}"

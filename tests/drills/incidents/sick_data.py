@@ -133,7 +133,7 @@ def flip_value(checkup, member):
     member.start()
 
 
-@incident("m-1 is in quarantine, and --auto-repair is off", rule="damaged-member", layouts=("kubeadm", "http-port"),
+@incident("m-1 is in quarantine.* --auto-repair is off", rule="damaged-member", layouts=("kubeadm", "http-port"),
           flags=("--auto-repair=false",), is_cured=True)
 def quarantined(checkup):
     """The member has found a changed value at its start."""

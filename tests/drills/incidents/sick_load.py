@@ -2,13 +2,24 @@
 import http.client
 import json
 import os
+import shutil
 import signal
 import threading
 import time
 
 from incident import incident
 from stage import need, until
-from staging import alter_observations, delay_link, delay_syncs, lead, put_large, restart_all, set_flag, status
+from staging import (
+    alter_observations,
+    delay_link,
+    delay_syncs,
+    lead,
+    move_to_volume,
+    put_large,
+    restart_all,
+    set_flag,
+    status,
+)
 from terminal import Command
 
 QUOTA = 4 << 20
@@ -59,6 +70,19 @@ def full(checkup):
     """Old revisions have filled the quota."""
     fill(checkup, 2)
     checkup.after["free space"] = lambda: need(Command(checkup.stage, "etcdctl reclaim --yes").succeeds(), "reclaim")
+
+
+@incident("The disk of m-2 is full", rule="disk-full", layouts=("kubeadm", "http-port"), is_cured=True)
+def running_on_full_disk(checkup):
+    """Another program has filled the volume of a member, which has not needed more room yet."""
+    member = checkup.machines[2]
+    member.shut_down()
+    move_to_volume(member, 250)
+    checkup.restart(member)
+    need(until(lambda: shutil.disk_usage(member.data).used > 128_000_000), "reserve the next file of the log")
+    with open(member.data / "other.log", "wb") as file:
+        os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(member.data).free - 30_000_000)
+    checkup.after["Free space"] = (member.data / "other.log").unlink
 
 
 @incident("never been compacted", rule="no-compaction", layouts=("http-port",), size=1, flags=SMALL)

@@ -36,6 +36,13 @@ internal sealed class PeerConnector(
         {
             throw new TimeoutException($"dial {url.Authority}: i/o timeout", late);
         }
+        catch (SocketException unknown) when (
+            unknown.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain)
+        {
+            // The system's own words may be just "Resource temporarily unavailable".
+            var reason = unknown.SocketErrorCode == SocketError.TryAgain ? "no answer from DNS" : "no such host";
+            throw new SocketException((int)unknown.SocketErrorCode, $"dial tcp: lookup {url.Host}: {reason}");
+        }
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.Doctor.Witnesses;
 
 namespace Netcd.Doctor.Cluster;
 
@@ -34,11 +35,14 @@ internal sealed class ClusterView
                 {
                     SharesUrls = EndpointText.SharesUrls(member, list),
                     UnlistedPeerPort = UnlistedPeerPortOf(member, list),
+                    Report = observations.Endpoints.Select(static one => one.Report).FirstOrDefault(one =>
+                        one?.MemberId == member.Id && (ClusterId == "" || one.ClusterId == ClusterId)),
                 }),
         ];
         Answering = [.. Members.SelectMany(IfAnswering)];
         Voters = [.. Members.Where(static member => member.IsVoter)];
         Leader = Answering.Where(static one => one.Status.IsLeader).MaxBy(static one => one.Status.Term);
+        Witnesses = Witness.All(this);
     }
 
     public Observations Observations { get; }
@@ -56,6 +60,8 @@ internal sealed class ClusterView
     public IReadOnlyList<MemberView> Voters { get; }
 
     public IReadOnlyList<AnsweringMember> Answering { get; }
+
+    public IReadOnlyList<Witness> Witnesses { get; }
 
     /// <summary>Null if there is no leader, or it does not answer.</summary>
     public AnsweringMember? Leader { get; }
@@ -105,7 +111,8 @@ internal sealed class ClusterView
         ? string.Join(',', Members.Where(static one => one.HasQuorum).Select(static one => one.Endpoint))
         : null;
 
-    public string NameOf(string id) => Members.FirstOrDefault(member => member.Id == id)?.ToString() ?? $"member {id}";
+    public string NameOf(string id) => Members.FirstOrDefault(member => member.Id == id)?.ToString()
+        ?? Witnesses.FirstOrDefault(one => one.Report.MemberId == id)?.ToString() ?? $"member {id}";
 
     /// <summary>Returns a command for the whole cluster. It avoids the given endpoints if one of them fails.</summary>
     public string Etcdctl(string arguments) => Commands.Etcdctl(

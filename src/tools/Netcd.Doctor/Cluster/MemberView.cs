@@ -18,6 +18,8 @@ internal sealed class MemberView(
     /// <summary>A peer port of this cluster beside the member's client port, which is not in the list.</summary>
     public PeerPortObservation? UnlistedPeerPort { get; init; }
 
+    public MemberReport? Report { get; init; }
+
     /// <summary>The last status; null if the member does not answer.</summary>
     public StatusSample? Status { get; } =
         seen is { Statuses: [.., var last], Failure: null or { Kind: FailureKind.Denied } }
@@ -38,7 +40,7 @@ internal sealed class MemberView(
         && (peerPort is { Failure: null or { Kind: FailureKind.NeedsTls } } or { Certificate: not null }
             || seen is { Certificate: not null } or { Metrics.Count: > 0, Statuses: [] }
                 or { Failure.Kind: FailureKind.Denied }
-            || NearbyPage is not null || UnlistedPeerPort is not null));
+            || Report is not null || NearbyPage is not null || UnlistedPeerPort is not null));
 
     public bool HasNeverStarted => !Runs && listed is { Name: "", ClientUrls: [] };
 

@@ -41,6 +41,9 @@ public sealed record EndpointObservation
     /// <summary>A page from another port of the host, if this one is silent. It may be of another member.</summary>
     public MetricsSample? NearbyMetrics { get; set; }
 
+    /// <summary>From this port, or else from the one that had the metrics. Null for Go's etcd.</summary>
+    public MemberReport? Report { get; set; }
+
     /// <summary>The clients with the most requests; null unless a member of netcd has listed them.</summary>
     public IReadOnlyList<SeenClient>? Clients { get; set; }
 

@@ -1,6 +1,7 @@
 using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.Doctor.Witnesses;
 
 namespace Netcd.Doctor.Rules;
 
@@ -100,7 +101,7 @@ internal static class CertificateRules
                     cluster.HasQuorum ? Severity.Warning : Severity.Critical,
                     $"The other members cannot accept the peer certificate of {member}: it {fault}.")
                 {
-                    Evidence = [$"{port.Url} sends it.", Describe(own)],
+                    Evidence = [$"{port.Url} sends it.", Describe(own), .. WitnessRules.Quotes(cluster, member)],
                     Consequence = "The member cannot take part in the cluster.",
                     Next =
                     [

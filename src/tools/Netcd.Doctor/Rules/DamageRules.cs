@@ -10,7 +10,8 @@ internal static class DamageRules
     private const string Rule = "damaged-member";
     private const double RecentRepairSeconds = 7 * 24 * 3600;
 
-    public static bool IsQuarantined(MemberView member) => member.Page?.Value(MetricNames.Quarantined) > 0;
+    public static bool IsQuarantined(MemberView member) =>
+        member.Page?.Value(MetricNames.Quarantined) > 0 || member.Report?.State == "quarantined";
 
     public static IEnumerable<RuleResult> Databases(ClusterView cluster)
     {
@@ -56,7 +57,7 @@ internal static class DamageRules
 
     private static bool IsSure(MemberView member) =>
         member.Seen?.HashFailure?.Kind == FailureKind.Damaged || HasDamaged(member, "database")
-        || WasInterrupted(member);
+        || IsQuarantined(member) || WasInterrupted(member);
 
     // A member closes its connections when it goes into quarantine, and a small database is repaired before the
     // sample ends. So the request for its hash may get no reason, and no page may show the damage.
@@ -72,16 +73,7 @@ internal static class DamageRules
 
     private static string Evidence(MemberView member) => member switch
     {
-        _ when IsQuarantined(member) => $"{member} is in quarantine, and " + ObstacleOf(member) switch
-        {
-            "" => "is being repaired.",
-            "off" => "--auto-repair is off.",
-            "returned" => "the damage has returned within a day after a repair.",
-            "log" => "its log does not keep up with a leader.",
-            "peers" => "needs a netcd member whose data is confirmed, or agrees with a second's.",
-            "disk" => "its disk cannot take another database.",
-            _ => "is not being repaired.",
-        },
+        _ when IsQuarantined(member) => $"{member} is in quarantine: {member.Report?.Reason ?? "its log says why"}.",
         { Seen.HashFailure: { Kind: FailureKind.Damaged } failure } =>
             $"{member} cannot hash its keys: {failure.Text}.",
         _ when WasInterrupted(member) => $"{member} gave no hash, and has replaced its database during this check.",

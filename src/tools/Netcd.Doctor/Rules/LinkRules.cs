@@ -1,6 +1,7 @@
 using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.Doctor.Witnesses;
 
 namespace Netcd.Doctor.Rules;
 
@@ -28,6 +29,7 @@ internal static class LinkRules
                 .. stale.Select(static one => $"{one} answers at {one.UnlistedPeerPort?.Url ?? one.Endpoint}, but "
                     + $"{one.PeerPort?.Url}: {one.PeerPort?.Failure?.Text}."),
                 .. Missing(cluster).Select(Describe),
+                .. WitnessRules.Quotes(cluster, stale),
             ],
             Consequence = "The others cannot connect to such a member, or send it a snapshot. Two of them cannot reach "
                 + "each other, so they may elect no leader.",
@@ -55,7 +57,7 @@ internal static class LinkRules
             yield return new Finding(
                 "missing-link", Severity.Warning, $"{one} and {other} reach the leader, but not each other.")
             {
-                Evidence = [.. missing.Select(Describe)],
+                Evidence = [.. missing.Select(Describe), .. WitnessRules.Quotes(cluster, one.Member, other.Member)],
                 Consequence = "If the leader fails, they may not be able to elect another.",
                 Next = [QuorumRules.PeerLog(one), QuorumRules.CheckPeers([one.Member, other.Member])],
             };

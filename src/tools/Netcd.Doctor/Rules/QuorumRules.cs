@@ -1,13 +1,14 @@
 using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.Doctor.Witnesses;
 
 namespace Netcd.Doctor.Rules;
 
 /// <summary>Whether the cluster and each member can serve writes and linearizable reads.</summary>
 internal static class QuorumRules
 {
-    private const string Stopped = "Writes and linearizable reads fail. Kubernetes cannot change anything.";
+    public const string Stopped = "Writes and linearizable reads fail. Kubernetes cannot change anything.";
 
     public static IEnumerable<RuleResult> LostQuorum(ClusterView cluster)
     {
@@ -22,6 +23,7 @@ internal static class QuorumRules
             .. cluster.Voters.Where(static voter => voter.Status is null).Select(ReachRules.Why),
             .. cluster.Answering.Select(Symptom),
             .. LinkRules.Blocked(cluster.Answering),
+            .. WitnessRules.Quotes(cluster),
         ];
         yield return cluster.Voters.Count - missing.Count < cluster.Quorum ? TooFew(cluster, missing, evidence)
             : cluster is { HasMemberList: true, Voters: [var only] } ? Stalled(only, evidence)
@@ -64,7 +66,11 @@ internal static class QuorumRules
                     ? $"{Phrases.Subject(members, "has", "have")} stalled, and finished no sync of the disk."
                     : $"{Phrases.Subject(members, "is", "are")} cut off from the leader.")
             {
-                Evidence = [.. members.Select(Symptom), .. LinkRules.Blocked(members), "Other members confirm reads."],
+                Evidence =
+                [
+                    .. members.Select(Symptom), .. LinkRules.Blocked(members), "Other members confirm reads.",
+                    .. WitnessRules.Quotes(cluster, [.. members.Select(static one => one.Member)]),
+                ],
                 Consequence = "Its clients time out, or read old data. " + Advice.Margin(cluster, cluster.Working),
                 Next = group.Key ? [disk, .. network] : [.. network, disk],
             };

@@ -1,6 +1,7 @@
 using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
+using Netcd.Doctor.Witnesses;
 
 namespace Netcd.Doctor.Rules;
 
@@ -16,7 +17,7 @@ internal static class ReachRules
                 ? one.Failure?.Kind == FailureKind.Denied
                 : one.IsGiven)
             .Where(static one => one is not { Failure.Kind: FailureKind.Denied, Statuses.Count: > 0 })
-            .Where(static one => !IsDefragmenting(one))
+            .Where(one => !IsDefragmenting(one) && !cluster.Witnesses.Any(at => at.Waits && at.Report == one.Report))
             .SelectMany(static one => one.Failure is { } failure ? [(one.Endpoint, Failure: failure)] : NoFailures)
             .Where(static one => !CertificateRules.Explains(one.Failure)).ToList();
         foreach (var group in failed.GroupBy(static one => one.Failure.Kind))
@@ -82,6 +83,7 @@ internal static class ReachRules
     /// <summary>Says why a member has no status.</summary>
     public static string Why(MemberView member) => member.Seen switch
     {
+        _ when member.Report is { Reason.Length: > 0 } report => new Witness("", report, member).Quote,
         null when member.SharesUrls =>
             $"{member} was not reached through {Phrases.List(member.Listed.ClientUrls)}, and no member hears it.",
         null when member.Runs => $"{member} runs at {member.PeerPort?.Url}, but has not joined yet.",
@@ -147,6 +149,7 @@ internal static class ReachRules
             Evidence =
             [
                 .. members.Select(Why),
+                .. WitnessRules.Quotes(cluster, members),
                 .. members.Where(cluster.HasJustLeft).Select(static one =>
                     $"The other members lost their connections to {one} during this check."),
             ],

@@ -15,7 +15,8 @@ internal static class SilenceRules
 
     /// <summary>Whether a rule reports why the member is silent, so that no other needs to.</summary>
     public static bool Explains(ClusterView cluster, MemberView member) =>
-        Stranger(cluster, member) is not null || LacksDescriptors(cluster, member) || DamageRules.IsQuarantined(member);
+        Stranger(cluster, member) is not null || LacksDescriptors(cluster, member) || DamageRules.IsQuarantined(member)
+        || cluster.Witnesses.Any(one => one.Waits && one.Member == member);
 
     public static IEnumerable<RuleResult> ForeignMembers(ClusterView cluster) =>
         from member in cluster.Members
@@ -85,7 +86,7 @@ internal static class SilenceRules
     }
 
     private static bool LacksDescriptors(ClusterView cluster, MemberView member) =>
-        member is { Status: null, Seen: { Connects: true, Statuses: [], Metrics: [] } }
+        member is { Status: null, Report: null or { Reason: "" }, Seen: { Connects: true, Statuses: [], Metrics: [] } }
         && (member.NearbyPage is { } page
             ? page.Value(MetricNames.OpenFiles) >= page.Value(MetricNames.OpenFilesMax) - ReservedDescriptors
             : HeartbeatBytes(cluster, member) >= HeartbeatBytesPerSecondMin);

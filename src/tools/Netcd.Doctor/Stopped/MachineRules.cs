@@ -5,8 +5,9 @@ namespace Netcd.Doctor.Stopped;
 /// <summary>What stops a member although its files are sound.</summary>
 internal static class MachineRules
 {
+    public const long SegmentBytes = 64_000_000;
+
     private const int EvidenceMax = 5;
-    private const long SegmentBytes = 64_000_000;
 
     public static IEnumerable<RuleResult> Owners(DirectoryObservations seen)
     {
@@ -30,27 +31,28 @@ internal static class MachineRules
         }
     }
 
-    public static IEnumerable<RuleResult> FullDisk(DirectoryObservations seen)
-    {
-        if (seen.FreeBytes < SegmentBytes)
+    public static IEnumerable<RuleResult> FullDisk(DirectoryObservations seen) =>
+        seen.FreeBytes is < SegmentBytes and var free ? [Full("this member", free, $" {Folders(seen)}")] : [];
+
+    /// <param name="member">Whose disk it is.</param>
+    /// <param name="free">Its free bytes.</param>
+    /// <param name="folders">The member's directories, each quoted and after a space.</param>
+    public static Finding Full(string member, long free, string folders) =>
+        new("disk-full", Severity.Critical, $"The disk of {member} is full.")
         {
-            yield return new Finding("disk-full", Severity.Critical, "The disk of this member is full.")
-            {
-                Evidence =
-                [
-                    $"It has {Phrases.Bytes(seen.FreeBytes.GetValueOrDefault())} free, but the next file of the log "
-                    + $"needs {Phrases.Bytes(SegmentBytes)}.",
-                ],
-                Consequence = "The member exits when a write fails.",
-                Next =
-                [
-                    new(
-                        "Free space, or enlarge the volume. Delete nothing in the folder \"member\", or in --wal-dir.",
-                        $"df -h {Folders(seen)}"),
-                ],
-            };
-        }
-    }
+            Evidence =
+            [
+                $"It has {Phrases.Bytes(free)} free, but the next file of the log needs {Phrases.Bytes(SegmentBytes)}.",
+            ],
+            Consequence = "The member exits when a write fails.",
+            Next =
+            [
+                new(
+                    $"Free space on the machine of {member}, or enlarge the volume. Delete nothing in the folder "
+                    + "\"member\", or in --wal-dir.",
+                    $"df -h{folders}"),
+            ],
+        };
 
     private static string Folders(DirectoryObservations seen) =>
         string.Join(' ', new[] { seen.DataDirectory, seen.WalDirectory }.OfType<string>().Select(CommandText.Quote));

@@ -60,8 +60,10 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
     private async Task RunAsync()
     {
         var guessing = Task.WhenAll(GuessPeerPortAsync(), ExamineSilenceAsync());
+        var reporting = ReportProbe.RunAsync(_web, _clock.LastRound);
         await AskAsync();
         _firstRound.SetResult();
+        var elsewhere = _elsewhere.ReadReportAsync(_clock.LastRound);
         if (Seen.Failure?.Kind == FailureKind.WrongPort)
         {
             cluster.AskPeerPort(Scheme + EndpointText.Address(endpoint));
@@ -78,8 +80,9 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
             await listing;
         }
 
-        Seen.Certificate = _web.Certificate;
         await guessing;
+        Seen.Report = await reporting ?? await elsewhere ?? Seen.Report;
+        Seen.Certificate = _web.Certificate;
     }
 
     // Only netcd answers this, and only to root. The verdict does not depend on it, so a failure is not kept.
@@ -136,6 +139,7 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
             var page = nearby.ReadAsync(memberId: null, _clock.LastRound);
             Seen.Connects = Seen.Failure is null && await PortIdentity.ConnectsAsync(endpoint, _clock.LastRound);
             Seen.NearbyMetrics = await page;
+            Seen.Report = await nearby.ReadReportAsync(_clock.LastRound);
         }
     }
 

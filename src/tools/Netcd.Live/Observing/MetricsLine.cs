@@ -13,6 +13,10 @@ internal sealed class MetricsLine(string endpoint, Examination examination) : ID
 
     private WebLine? _found;
 
+    /// <summary>Returns the report from the port that had the last page; null if it has none.</summary>
+    public async Task<MemberReport?> ReadReportAsync(CancellationToken deadline) =>
+        _found is { } web ? await ReportProbe.RunAsync(web, deadline) : null;
+
     /// <summary>Returns null if no port has a page of the member.</summary>
     /// <param name="memberId">Null if it is unknown. Then any member on the endpoint's host will do.</param>
     /// <param name="deadline">Ends the search.</param>

@@ -16,6 +16,7 @@ public sealed class DamageRuleTests
         _cluster.SetMetric(3, $"{MetricNames.Damaged}{{file=\"database\"}}", 1);
         _cluster.SetMetric(3, MetricNames.Quarantined, 1);
         _cluster.SetMetric(3, $"{MetricNames.RepairDelayed}{{reason=\"{reason}\"}}", reason == "" ? 0 : 1);
+        _cluster.Report(3, "quarantined", $"the database is damaged, and it {evidence[..^1]}");
 
         var finding = _cluster.Expect(Severity.Critical, "damaged-member");
 

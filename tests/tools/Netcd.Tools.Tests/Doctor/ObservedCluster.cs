@@ -92,6 +92,20 @@ internal sealed class ObservedCluster
             : new EndpointObservation { Endpoint = one.Endpoint, IsGiven = one.IsGiven, Failure = failure ?? Silence }),
     ];
 
+    /// <summary>Gives a member a report on itself, with errors about the members of these numbers.</summary>
+    public MemberReport Report(int member, string state, string reason = "", params (int Peer, string Text)[] errors) =>
+        this[member].Report = new MemberReport(state, reason)
+        {
+            MemberId = IdOf(member),
+            ClusterId = Observations.Endpoints.SelectMany(one => one.Statuses).FirstOrDefault()?.ClusterId ?? "c1",
+            HasLeader = state is "serving" or "quarantined",
+            FreeBytes = 1_000_000_000,
+            PeerErrors = [.. errors.Select(one => new MemberError(one.Text, IdOf(one.Peer)))],
+        };
+
+    public string IdOf(int member) => Observations.Endpoints.SelectMany(one => one.MemberLists).SelectMany(list => list)
+        .FirstOrDefault(one => one.Name == $"m{member}")?.Id ?? $"a{member}";
+
     public void Change(int member, Func<StatusSample, StatusSample> change) =>
         this[member].Statuses = [.. this[member].Statuses.Select(change)];
 

@@ -10,24 +10,24 @@ public sealed partial class RuleNameTests
     // Texts of the rules that look like names.
     private static readonly string[] Words =
     [
-        "action", "du", "prefix", "rule",
-        "advertise", "advertises", "are", "backups", "ca", "database", "defrag", "disk", "do", "doctor", "does", "expired", "file", "has",
-        "have", "http", "https", "is", "key", "kind", "lack", "lacks", "learner", "list", "lists", "log", "need", "needs", "next", "off", "peers", "quorum",
-        "reason", "reclaim", "recover", "refuse", "refuses", "returned", "revision", "run", "runs", "salvage", "secret", "serial", "subject", "take", "takes",
+        "abstaining", "action", "du", "joining", "quarantined", "prefix", "rule",
+        "advertise", "advertises", "are", "backups", "ca", "database", "defrag", "do", "doctor", "does", "expired", "file", "has",
+        "have", "http", "https", "is", "key", "kind", "lack", "lacks", "learner", "list", "lists", "log", "need", "needs", "next", "quorum",
+        "reason", "reclaim", "recover", "refuse", "refuses", "revision", "run", "runs", "salvage", "secret", "serial", "subject", "take", "takes",
         "the", "timedatectl", "voter", "was", "watcher", "were", "write",
     ];
 
     [Theory]
-    [InlineData("Rules")]
+    [InlineData("Rules Witnesses")]
     [InlineData("Stopped")]
-    public void The_list_has_the_names_that_the_rules_use(string folder)
+    public void The_list_has_the_names_that_the_rules_use(string folders)
     {
-        var names = folder == "Rules" ? RuleNames.OfClusters : RuleNames.OfDirectories;
-        var texts = Directory.GetFiles(Path.Combine(Fixtures.RepositoryRoot, "src", "tools", "Netcd.Doctor", folder))
+        var names = folders != "Stopped" ? RuleNames.OfClusters : RuleNames.OfDirectories;
+        var texts = folders.Split(' ').SelectMany(folder => Directory.GetFiles(Path.Combine(Fixtures.RepositoryRoot, "src", "tools", "Netcd.Doctor", folder)))
             .SelectMany(path => Name().Matches(File.ReadAllText(path))).Select(match => match.Groups["name"].Value).ToHashSet();
 
         Assert.Equal("", string.Join(' ', texts.Except(names).Except(Words).Order()));
-        Assert.Empty(names.Except(texts));
+        Assert.Empty(names.Except(texts).Except(["disk-full"])); // Both doctors use one rule for that.
     }
 
     [GeneratedRegex("(?<!name=)\"(?<name>[a-z][a-z0-9-]*)\"", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
