@@ -74,6 +74,25 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
     }
 
     [Fact]
+    public async Task A_recovery_takes_a_valid_peer_URL_and_says_how_to_change_it_afterwards()
+    {
+        await using var cluster = new FolderCluster(ServerKind.Netcd);
+        await cluster.InitAsync("abc");
+        await cluster.KillAsync("abc");
+        Assert.Contains("--peer-urls: ", (await cluster.RecoverAsync('a', "--yes", "--peer-urls=nowhere")).Error, StringComparison.Ordinal);
+        _ = (await cluster.RecoverAsync('a', "--yes", "--peer-urls=https://127.0.0.9:7")).Success;
+        _ = (await cluster.RecoverAsync('a', "--yes", "--peer-urls=https://127.0.0.9:7")).Success;
+        var again = await cluster.RecoverAsync('a', "--yes", "--peer-urls=https://127.0.0.9:8");
+        AssertRefused("its peer URLs stay", again);
+
+        await cluster.StartAsync("a");
+
+        Assert.Contains(", a, https://127.0.0.9:7, ", (await cluster.CtlAsync("member", "list")).Success, StringComparison.Ordinal);
+        _ = (await cluster.CtlAsync(again.Error.Split("etcdctl ")[^1].Trim().Split(' '))).Success;
+        Assert.Contains(", a, https://127.0.0.9:8, ", (await cluster.CtlAsync("member", "list")).Success, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_interrupted_recovery_keeps_its_choice_and_its_former_members()
     {
         await using var cluster = new FolderCluster(ServerKind.Netcd);

@@ -3,6 +3,7 @@ using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Disk;
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Survivors;
 using Netcd.Offline;
 using Netcd.Offline.Backups;
@@ -20,6 +21,7 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
     public const string Gone = "gone";
     public const string Expect = "expect";
     public const string Bump = "bump-revision";
+    public const string PeerUrls = "peer-urls";
 
     public string DataDirectory { get; } = Absolute(dataDirectory);
 
@@ -31,7 +33,17 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
         command.Flags.List(Gone, [], "Names or IDs of members that cannot be reached, and that stay switched off");
         command.Flags.UInt64(
             Bump, 0, "How much to raise the revision. A second attempt needs more (default: to the next billion)");
+        command.Flags.String(PeerUrls, "", "The new peer URLs of the recovered member, if its address has changed");
     }
+
+    /// <summary>Returns the member with the peer URLs that it has after the recovery.</summary>
+    public static ListedMember Moved(Invocation invocation, ListedMember member) =>
+        NewPeerUrls(invocation) is [_, ..] urls ? member with { PeerUrls = urls } : member;
+
+    /// <summary>Says in a plan where the recovered member is reached.</summary>
+    public static string PlanOfUrls(Invocation invocation, ListedMember member) =>
+        $"Members that join reach it at {string.Join(',', Moved(invocation, member).PeerUrls)}."
+        + (invocation.Changed(PeerUrls) ? "" : $" If its address has changed, give --{PeerUrls}.");
 
     /// <summary>Ends the command if there is an objection.</summary>
     public static void Refuse(Objection? objection)
@@ -126,6 +138,18 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
         return result;
     }
 
+    private static IReadOnlyList<string> NewPeerUrls(Invocation invocation)
+    {
+        try
+        {
+            return invocation.Changed(PeerUrls) ? MemberRecovery.ParsePeerUrls(invocation.Text(PeerUrls)) : [];
+        }
+        catch (OfflineException problem)
+        {
+            throw new ExitException(ExitCodes.BadArguments, VisibleText.Of($"--{PeerUrls}: {problem.Message}"));
+        }
+    }
+
     private static string Absolute(string path) =>
         Path.TrimEndingDirectorySeparator(Path.GetFullPath(SystemPath.Of(path)));
 
@@ -135,6 +159,7 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
         new(tools, DataDirectory, walDirectory.Length > 0 ? Absolute(walDirectory) : null)
         {
             Bump = invocation.Unsigned(Bump),
+            PeerUrls = NewPeerUrls(invocation),
             Seen = seen,
         };
 

@@ -44,7 +44,11 @@ public sealed class RecoveryWatch(
     public Objection? FindWrongMember(MemberRoll roll, string flags)
     {
         var chosen = new NewMember(Chosen.Listed.Name, Chosen.Listed.PeerUrls);
-        if (!Chosen.IsListed || roll.Voters.Count > 1 || roll.Voters.Any(one => one.SharesUrlWith(chosen)))
+
+        // The recovery may have given it another peer URL.
+        var isUnique = former.Count(one => one.Name == chosen.Name) == 1;
+        if (!Chosen.IsListed || roll.Voters.Count > 1
+            || roll.Voters.Any(one => one.SharesUrlWith(chosen) || (isUnique && one.Listed.Name == chosen.Name)))
         {
             return null;
         }

@@ -43,6 +43,9 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     /// <summary>The IDs of other members that may run at the first start: compared ones, and given up ones.</summary>
     public IReadOnlyList<string> Seen { get; init; } = [];
 
+    /// <summary>The member's peer URLs from now on, from <see cref="ParsePeerUrls"/>; none to keep them.</summary>
+    public IReadOnlyList<string> PeerUrls { get; init; } = [];
+
     /// <summary>The size of the new log's segment; null for the usual one.</summary>
     public WalOptions? Segments { get; init; }
 
@@ -61,6 +64,20 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     private string TurnFile => $"{_layout.Member}/recover.lock";
 
     private bool IsInterrupted => _disk.DirectoryExists(Barrier);
+
+    /// <summary>Reads a list by the rules of <c>--initial-advertise-peer-urls</c>.</summary>
+    /// <exception cref="OfflineException">A URL is invalid.</exception>
+    public static IReadOnlyList<string> ParsePeerUrls(string list)
+    {
+        try
+        {
+            return [.. EtcdUrl.ParseList(list).Select(static one => one.Text)];
+        }
+        catch (FlagValueException problem)
+        {
+            throw new OfflineException(problem.Message, problem);
+        }
+    }
 
     /// <summary>Reads the end of the log and the members. The member may run.</summary>
     /// <exception cref="OfflineException">
@@ -304,7 +321,10 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
     {
         Invariant.Check(files.Self is not null && !newId.IsNone && !files.UsedIds.Contains(newId), $"{newId} is used");
         var record = old.TryGet(files.Self.Id, out var published) ? published : files.Self;
-        var self = record with { Id = newId, IsLearner = false };
+        var self = record with
+        {
+            Id = newId, IsLearner = false, PeerUrls = PeerUrls is [] ? record.PeerUrls : [.. PeerUrls],
+        };
         var view = new MembershipView { Version = old.Version };
         view.Set(self);
         files.UsedIds.ToList().ForEach(view.AddRemoved);

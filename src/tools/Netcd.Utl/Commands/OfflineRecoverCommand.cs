@@ -62,7 +62,7 @@ internal static class OfflineRecoverCommand
                 ExitCodes.BadArguments, $"--{RecoveryWork.Expect} is not the whole text of etcdctl recover");
         var flags = RecoveryWork.Repeat(
             invocation, [RecoveryWork.Lost, RecoveryWork.Gone], DataDir, WalDir, RecoveryWork.Expect,
-            RecoveryWork.Bump);
+            RecoveryWork.Bump, RecoveryWork.PeerUrls);
         var files = await work.ReadAsync();
         var log = files.Before ?? files.Log;
         ExpectFlags.Require(invocation, work.DataDirectory, new StoredIdentity(log.ClusterId, log.MemberId));
@@ -85,9 +85,9 @@ internal static class OfflineRecoverCommand
         {
             ShowLog(console, log);
             var census = await work.CheckAsync(log, choice, advice);
-            ShowPlan(console, census, files, await work.TryAsync(choice));
+            ShowPlan(invocation, census, files, await work.TryAsync(choice));
             Consent.Require(invocation);
-            ShowStart(console, work, log, (await work.RecoverAsync(choice, advice)).Others);
+            ShowStart(invocation, work, log, (await work.RecoverAsync(choice, advice)).Others);
         }
     }
 
@@ -103,6 +103,17 @@ internal static class OfflineRecoverCommand
             RecoveryWork.Refuse(DirectoryRules.FindMismatch(choice, files.Before ?? files.Log));
         }
 
+        var listed = files.Log.Self.Listed;
+        if (!RecoveryWork.Moved(invocation, listed).PeerUrls.SequenceEqual(listed.PeerUrls))
+        {
+            RecoveryWork.Refuse(new Objection(
+                $"{files.Log.Self} is the only voter already, so its peer URLs stay",
+                new Remedy(
+                    "Start it, and then change them:",
+                    CommandText.Plain.For(files.Log.ClusterId).Etcdctl(
+                        $"member update {listed.Id}{RecoveryWork.Repeat(invocation, [], RecoveryWork.PeerUrls)}"))));
+        }
+
         if (files.Before is not { } before)
         {
             console.Say($"{files.Log.Self} {Done} Start it with its usual settings.");
@@ -112,7 +123,7 @@ internal static class OfflineRecoverCommand
 
         RecoveryWork.Refuse(DirectoryRules.Judge(await work.FindOthersAsync(before), before, files.Seen, advice));
         console.Say($"{files.Log.Self} {Done}");
-        ShowStart(console, work, before, [.. before.Members.Where(one => one.Id != before.MemberId)]);
+        ShowStart(invocation, work, before, [.. before.Members.Where(one => one.Id != before.MemberId)]);
     }
 
     private static async Task UndoAsync(
@@ -146,9 +157,9 @@ internal static class OfflineRecoverCommand
     }
 
     private static void ShowStart(
-        ProgramConsole console, RecoveryWork work, SurvivorLog log, IReadOnlyList<ListedMember> others)
+        Invocation invocation, RecoveryWork work, SurvivorLog log, IReadOnlyList<ListedMember> others)
     {
-        var self = log.Self;
+        var (console, self) = (invocation.Console, log.Self);
         var node = NodeCommands.OfDirectory(work.DataDirectory, console);
         var hasVariables = console.Environment.Keys.Any(static name => name is "ETCDCTL_NODE" or "ETCDCTL_ENDPOINTS");
         var commands = node is null || hasVariables ? CommandText.Plain : CommandText.Plain with { Flags = ["--node"] };
@@ -160,11 +171,12 @@ internal static class OfflineRecoverCommand
             others.OrderBy(static one => one.IsLearner).ThenBy(static one => one.Name, StringComparer.Ordinal)
                 .Select(one => commands.For(log.ClusterId).Etcdctl(CommandText.MemberAdd(one)))
                 .Select(line => node?.Control.Pasted(line) ?? line));
-        console.Show(node?.ToStartRecovered(log.ClusterId, self.Listed) ?? []);
+        console.Show(node?.ToStartRecovered(log.ClusterId, RecoveryWork.Moved(invocation, self.Listed)) ?? []);
     }
 
-    private static void ShowPlan(ProgramConsole console, Census census, SurvivorFiles files, RecoveredMember trial)
+    private static void ShowPlan(Invocation invocation, Census census, SurvivorFiles files, RecoveredMember trial)
     {
+        var console = invocation.Console;
         var others = census.Members.Where(one => one.Listed.Id != files.Log.MemberId).ToList();
         console.ShowPlan(
             files.IsInterrupted
@@ -173,7 +185,8 @@ internal static class OfflineRecoverCommand
             $"Apply every entry of the log, which gives revision {trial.Revision}. If a backup has a higher one, "
             + "restore that instead.",
             $"Remove {string.Join(", ", others)} for good. Writes that only they had are lost.",
-            $"Continue at revision {trial.NextRevision}, and mark the earlier ones as compacted.");
+            $"Continue at revision {trial.NextRevision}, and mark the earlier ones as compacted.",
+            RecoveryWork.PlanOfUrls(invocation, files.Log.Self.Listed));
         if (others.Where(static one => one.Runs).ToList() is [_, ..] running)
         {
             console.Say($"Warning: these members still run: {string.Join(", ", running)}. Stop them.");

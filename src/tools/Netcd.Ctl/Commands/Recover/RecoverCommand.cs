@@ -80,7 +80,8 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             RecoveryWork.Gone, Add,
         ];
         var commands = ConnectionFlags.Read(invocation).For(clusterId);
-        var flags = RecoveryWork.Repeat(invocation, lists, RecoveryWork.Bump, NamedBackup.Flag, Restart);
+        var flags = RecoveryWork.Repeat(
+            invocation, lists, RecoveryWork.Bump, RecoveryWork.PeerUrls, NamedBackup.Flag, Restart);
         return new RecoveryAdvice(commands.Etcdctl($"recover{flags}"), commands);
     }
 
@@ -208,7 +209,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             (work is null ? $"You run etcdutl recover on {best}. It keeps" : $"Recover {work.DataDirectory}: keep")
             + $" a copy of the files{(trial is null ? "" : $" in {trial.Copy}")}. The member becomes the only one, "
             + "with all entries of its log, and a revision that makes caches read everything again.",
-            $"You start {best}.",
+            $"You start {best}. {RecoveryWork.PlanOfUrls(invocation, best.Listed)}",
             .. joiners.Select(static one =>
                 $"Add {one} as a learner, and wait until you have started it."
                 + (one.StaysLearner ? "" : " Then promote it.")),
@@ -230,6 +231,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
             Console.Show(Stop(running));
         }
 
+        var start = node?.ToStartRecovered(census.ClusterId, RecoveryWork.Moved(invocation, best.Listed)) ?? [];
         if (work is null)
         {
             var files = node?.DataFlagsOf(best.Listed.Name);
@@ -240,7 +242,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
                 + (files is null ? " with its data directory, and with its --wal-dir if it has one. " : ". ")
                 + "Then start it with its usual settings.",
                 node?.Control.Pasted(line) ?? line);
-            Console.Show(node?.ToStartRecovered(census.ClusterId, best.Listed) ?? []);
+            Console.Show(start);
             return;
         }
 
@@ -261,7 +263,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         Console.Instruct(
             $"Start {best} now, with its usual settings. But if a lost member has come back in the meantime, it may "
             + "have newer writes: then press Ctrl-C first, and run this command again.");
-        Console.Show(node?.ToStartRecovered(census.ClusterId, best.Listed) ?? []);
+        Console.Show(start);
     }
 
     // Only the trial tells the exact revision to which the log leads.
@@ -275,7 +277,7 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
     }
 
     private string OfflineFlags(Choice choice) => $"--yes --{RecoveryWork.Expect}={choice}"
-        + RecoveryWork.Repeat(invocation, [RecoveryWork.Lost, RecoveryWork.Gone]);
+        + RecoveryWork.Repeat(invocation, [RecoveryWork.Lost, RecoveryWork.Gone], RecoveryWork.PeerUrls);
 
     private async Task AddBackAsync(IReadOnlyList<ListedMember> former, Choice choice, bool needsConsent)
     {
