@@ -8,9 +8,10 @@ from tired_operator import Operator
 
 # The operator takes such a step only if the incident says that it applies, or if it changes nothing.
 CONDITIONAL = r"Only if |If |Or |Otherwise |With "
-READS_ONLY = r"\b(doctor|journalctl|endpoint|check db|ls|ss|df|lslocks)\b"
+READS_ONLY = r"\b(doctor|journalctl|tail -q|endpoint|check db|ls|ss|df|lslocks)\b"
+ON_NODE = "etcdctl doctor --node"
 STARTS = r"Start (.* again|.* Then nothing is lost|the members that do not run)\.$"
-PLACEHOLDER = r"(?<![\w/])(?!ETCD)[A-Z][A-Z_]{2,}\b(?!=[a-z0-9'])|(?<==)NAME(?==)"
+PLACEHOLDER = r"(?<![\w/-])(?!ETCD)[A-Z][A-Z_]{2,}\b(?!=[a-z0-9'])|(?<==)NAME(?==)"
 
 # The machines have no systemd and no Kubernetes, and the kernel's log is not theirs.
 STAND_INS = {
@@ -48,11 +49,14 @@ class Follower:
         self.note("rule", f"{'directory' if 'etcdutl doctor' in checkup.line else 'cluster'} {finding['rule']}")
         for step in finding["next"]:
             text, line = step["text"], step.get("command")
-            if line:
+            if line and shape_of(line) != "etcdutl node start":
                 self.note("printed", shape_of(line))
             if self.is_taken(text, line):
                 self.act(checkup.before, text)
-                if line:
+                if line and shape_of(line) == "etcdutl node start":
+                    # The drills of the installers run that command.
+                    self.start(f"{self.stage.desk}")
+                elif line:
                     self.paste(text, line)
                     self.note("ran", shape_of(line))
                 elif re.match(STARTS, text):
@@ -86,8 +90,10 @@ class Follower:
         if lacking := self.lacks(line):
             raise RuntimeError(f"the incident has no words for {lacking} in: {line}")
         machine = checkup.machine if "etcdctl " in line else next(iter(named), checkup.machine)
+        if line == ON_NODE:
+            machine = next(iter(self.stage.named(text)), checkup.machine)
         fills = {"DIR": (machine or checkup.machines[0]).data} | checkup.fills
-        line = re.sub(PLACEHOLDER, lambda word: str(fills[word[0]]), line)
+        line = re.sub(PLACEHOLDER, lambda word: str(fills[word[0]]), line) + checkup.adds.get(shape_of(line), "")
         if shape_of(line) in ("etcdctl member replace", "etcdctl member add", "etcdctl recover"):
             if failure := self.operator.follow(line):
                 raise Fault(f"{line} has failed: {failure[-400:]}")

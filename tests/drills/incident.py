@@ -6,6 +6,10 @@ from pathlib import Path
 
 INCIDENTS = {}
 
+# What the seed of a varied drill chooses: TLS or not, one CA or two, Go or netcd, whether the victim leads, and whether
+# all members that run are restarted afterwards.
+EVERYTHING = frozenset(["tls", "cas", "server", "leader", "restart"])
+
 
 @dataclasses.dataclass
 class Incident:
@@ -31,11 +35,19 @@ class Incident:
     size: int = 3
     auth: bool = False
 
-    # More flags for all members. Only the layouts kubeadm and http-port take flags.
+    # More flags for all members. The layouts init and chart take none.
     flags: tuple = ()
 
     # Whether the cluster must be healthy after the advice. It must never lose a write.
     is_cured: bool = False
+
+    # What of EVERYTHING the incident leaves open, and the number of the machine that it strikes.
+    varies: frozenset = frozenset()
+    victim: int = 2
+
+
+def all_but(*fixed):
+    return EVERYTHING - set(fixed)
 
 
 def incident(cause, **settings):

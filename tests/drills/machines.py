@@ -18,7 +18,7 @@ def ip(*lines, space=None):
 
 
 class Machine:
-    """A member with flags: kubeadm's, or without TLS and with a separate HTTP port."""
+    """A member with flags: kubeadm's, the same with two CAs, or without TLS and with a separate HTTP port."""
 
     def __init__(self, stage, number):
         self.stage, self.name, self.address = stage, f"m-{number}", f"192.0.2.{10 + number}"
@@ -101,11 +101,13 @@ class Machine:
 
     def command(self):
         founders = ",".join(f"{one.name}={one.peer_url}" for one in self.stage.machines)
-        return [f"{self.servers}/etcd", f"--name={self.name}", f"--data-dir={self.data}", *self.flags(),
-                f"--initial-cluster={self.settings.get('ETCD_INITIAL_CLUSTER', founders)}",
-                f"--initial-cluster-state={self.settings.get('ETCD_INITIAL_CLUSTER_STATE', 'new')}",
-                "--listen-metrics-urls=http://127.0.0.1:2381", "--snapshot-count=10000", "--bcrypt-cost=4",
-                *([f"--wal-dir={self.wal}"] if self.wal else []), *self.more_flags]
+        flags = [f"--name={self.name}", f"--data-dir={self.data}", *self.flags(),
+                 f"--initial-cluster={self.settings.get('ETCD_INITIAL_CLUSTER', founders)}",
+                 f"--initial-cluster-state={self.settings.get('ETCD_INITIAL_CLUSTER_STATE', 'new')}",
+                 "--listen-metrics-urls=http://127.0.0.1:2381", "--snapshot-count=10000", "--bcrypt-cost=4",
+                 *([f"--wal-dir={self.wal}"] if self.wal else []), *self.more_flags]
+        # Go etcd would add up the URLs of a repeated flag.
+        return [f"{self.servers}/etcd", *{flag.partition("=")[0]: flag for flag in flags}.values()]
 
     def flags(self):
         flags = [f"--advertise-client-urls={self.url}", f"--initial-advertise-peer-urls={self.peer_url}",
@@ -114,10 +116,11 @@ class Machine:
         if self.scheme == "http":
             return flags + [f"--listen-client-http-urls=http://{self.address}:2382"] * self.has_http_port
         # kubeadm has one CA for clients and peers.
-        own = self.stage.folder / self.name
-        return flags + [flag for side in ("", "peer-") for flag in (
-            f"--{side}cert-file={own}/server.pem", f"--{side}key-file={own}/server.pem",
-            f"--{side}trusted-ca-file={own}/client-ca.crt", f"--{side}client-cert-auth=true")]
+        own, of_clients = self.stage.folder / self.name, ("server", "client")
+        sides = {"": of_clients, "peer-": ("peer", "peer") if self.stage.scenario.layout == "two-cas" else of_clients}
+        return flags + [flag for side, (pair, authority) in sides.items() for flag in (
+            f"--{side}cert-file={own}/{pair}.pem", f"--{side}key-file={own}/{pair}.pem",
+            f"--{side}trusted-ca-file={own}/{authority}-ca.crt", f"--{side}client-cert-auth=true")]
 
 
 class InitMachine(Machine):

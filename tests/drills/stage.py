@@ -1,6 +1,7 @@
 """The machines of one drill, their network, and a client of Go's etcdctl that shares no code with netcd."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import threading
@@ -29,6 +30,9 @@ class Stage:
         self.scenario, self.logs, self.go, self.checkout = scenario, logs, go, checkout
         self.began = time.monotonic()
 
+        # In a drill for doctor, the machine on which the operator uses --node.
+        self.desk = None
+
         # Pods have a /tmp of their own, so everything moves to /mnt.
         (root / "bin").mkdir()
         for mount in ["--bind", programs, root / "bin"], ["--rbind", root, "/mnt"], ["-t", "tmpfs", "none", "/run"]:
@@ -49,14 +53,21 @@ class Stage:
     def __getitem__(self, name):
         return next(one for one in self.machines if one.name == name)
 
+    def named(self, text):
+        """The machines that a text names, also by their addresses."""
+        return [one for word in re.findall(r"m-\d|192\.0\.2\.\d+", text) for one in self.machines
+                if word in (one.name, one.address)]
+
     def note(self, text):
         with open(self.logs / "transcript", "a") as file:
             print(f"[{time.monotonic() - self.began:.1f}] {text}", file=file)
 
     def found(self):
         members = ",".join(f"{one.name}={one.host}" for one in self.machines)
+        names = [f"--extra-hosts={','.join(f'{one}.peers.test' for one in self.machines)}"] * (
+            self.scenario.job == "doctor")
         subprocess.run(["etcdutl", "init", f"--members={members}", f"--out={self.folder}", "--config-root=/mnt/etc",
-                        "--data-root=/mnt/data"], env=self.plain, check=True, stdout=subprocess.DEVNULL)
+                        "--data-root=/mnt/data", *names], env=self.plain, check=True, stdout=subprocess.DEVNULL)
         (self.root / "wal").mkdir()
         if self.scenario.layout == "chart":
             self.install_chart()

@@ -63,8 +63,9 @@ def fail_to_start(machine):
 
 
 def examine_files(checkup, machine):
-    """The member does not come up, so the operator goes to its machine."""
-    checkup.line, checkup.machine = f"etcdutl doctor --data-dir={machine.data}", machine
+    """The member does not come up, so the operator goes to its machine. In a varied drill, doctor must say so."""
+    if not checkup.stage.scenario.is_varied:
+        checkup.line, checkup.machine = f"etcdutl doctor --data-dir={machine.data}", machine
     checkup.fills |= {"NAME": machine.name, "PEER_URL": machine.peer_url}
 
 
@@ -88,9 +89,9 @@ def accepts(address, port):
         return client.connect_ex((address, port)) == 0
 
 
-def issue(checkup, machine, usage):
+def issue(checkup, machine, usage, side="client"):
     """Returns a file with a new key and a certificate of the cluster's CA for the member's addresses."""
-    authority, path = checkup.stage.folder / "ca/client-1.pem", checkup.stage.root / f"{machine}-issued.pem"
+    authority, path = checkup.stage.folder / f"ca/{side}-1.pem", checkup.stage.root / f"{machine}-issued.pem"
     path.write_bytes(subprocess.run(
         ["openssl", "req", "-config", "/dev/null", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
          "-noenc", "-keyout", "-", "-days", "365", "-subj", f"/CN={machine}", "-CA", authority, "-CAkey", authority,

@@ -4,6 +4,7 @@ import subprocess
 import tempfile
 import time
 
+import nodes
 from judge import Fault
 
 TO_COPY = re.compile(r"^(?:  (?=etcd|ETCD|rsync|ssh|--survivor|--lost)|(?=ETCD_))(.*)$", re.M)
@@ -13,14 +14,20 @@ class Command:
     def __init__(self, stage, line, machine=None, knows_cluster=False):
         """Starts a line on a member's machine, or else on the administrator's, which knows the endpoints."""
         self.stage, self.read = stage, 0
+        uses_node = stage.scenario.job == "doctor" and (" --node" in line or machine and machine is stage.desk)
+        machine = machine or uses_node and stage.desk
         stage.note(f"{machine or 'admin'}$ {line}")
         endpoints = {"ETCDCTL_ENDPOINTS": ",".join(one.url for one in stage.machines)}
         settings = f". {stage.folder}/admin/env; " if stage.scenario.layout == "init" and not machine else ""
         cluster = stage.credentials | endpoints if knows_cluster or not machine else {}
+        enter = machine.enter if machine else []
+        if uses_node:
+            cluster = {name: value for name, value in stage.credentials.items() if name == "ETCDCTL_USER"}
+            enter = enter + nodes.enter(machine)
         with tempfile.NamedTemporaryFile(dir=stage.root, delete=False) as out:
             self.path = out.name
             self.process = subprocess.Popen(
-                [*(machine.enter if machine else []), "sh", "-c", f"{settings}exec env {line}"], stdout=out, stderr=out,
+                [*enter, "sh", "-c", f"{settings}exec env {line}"], stdout=out, stderr=out,
                 env=stage.plain | cluster, cwd=stage.root)
 
     @property

@@ -209,6 +209,10 @@ public sealed class ProgramConsole : IDisposable
     /// <summary>Reads a line, but returns null if the input ends before the line break.</summary>
     public string? ReadTerminatedLine() => _lines.Read() is { } line && !_lines.IsAtEnd ? line : null;
 
+    /// <summary>Returns null if no folder of PATH has it. The framework would also try the working directory.</summary>
+    public string? FindProgram(string name) => Environment.GetValueOrDefault("PATH", "/usr/bin:/bin").Split(':')
+        .Where(Path.IsPathRooted).Select(folder => Path.Join(folder, name)).FirstOrDefault(File.Exists);
+
     public void Dispose()
     {
         Input.Dispose();

@@ -12,6 +12,7 @@ public static class ClusterDoctor
     // A cause comes before its effects, because the first finding of the highest severity is the verdict.
     private static readonly Func<ClusterView, IEnumerable<RuleResult>>[] Rules =
     [
+        NodeRules.Causes,
         CertificateRules.Refused,
         Connections,
         IdentityRules.DifferentVoters,
@@ -39,6 +40,7 @@ public static class ClusterDoctor
         LoadRules.OpenFiles,
         LoadRules.SlowWatchers,
         LoadRules.HotKeys,
+        ClientFacts.Heavy,
         LimitRules.BadFiles,
         LimitRules.Near,
         LimitRules.Runaway,
@@ -59,7 +61,9 @@ public static class ClusterDoctor
         CoverageRules.FailedHashes,
         CoverageRules.Logins,
         CoverageRules.Metrics,
+        CoverageRules.FreeSpace,
         BackupRules.Recent,
+        NodeRules.Log,
     ];
 
     /// <param name="observations">What was seen.</param>
@@ -69,9 +73,10 @@ public static class ClusterDoctor
         Observations observations, CommandText commands, IReadOnlyCollection<string>? accepted = null)
     {
         var cluster = new ClusterView(observations, commands);
+        var facts = cluster.Members.Select(Describe).Concat(NodeRules.Facts(observations));
         return new Diagnosis(Rules.SelectMany(rule => rule(cluster)), Healthy(cluster), accepted)
         {
-            Facts = [.. cluster.Members.Select(Describe), .. ClientFacts.Busiest(cluster)],
+            Facts = [.. facts, .. ClientFacts.Busiest(cluster)],
         }.Fit(commands.Control);
     }
 

@@ -4,7 +4,7 @@ import itertools
 import os
 import shutil
 
-from incident import incident
+from incident import EVERYTHING, all_but, incident
 from judge import VALUE
 from stage import need, until
 from staging import all_of, examine_files, fail_to_start, logged, move_to_volume, put_large
@@ -23,21 +23,21 @@ def exceed_quota(checkup, keys):
 
 
 @incident(all_of(QUOTA, r"compact|history|old (revisions|versions)"),
-          source="https://github.com/patroni/patroni/issues/2342", server="go", flags=SMALL_QUOTA)
+          source="https://github.com/patroni/patroni/issues/2342", server="go", flags=SMALL_QUOTA, varies=EVERYTHING)
 def never_compacted(checkup):
     """A client rewrites one key, nobody compacts, and the old revisions fill the quota."""
     exceed_quota(checkup, itertools.repeat("/service/main/status"))
 
 
 @incident(all_of(QUOTA, r"(live|current) (data|keys|values)|/registry/events|too (small|many keys)"),
-          source="https://github.com/etcd-io/etcd/issues/9112", flags=SMALL_QUOTA)
+          source="https://github.com/etcd-io/etcd/issues/9112", flags=SMALL_QUOTA, varies=EVERYTHING)
 def keys_outgrow_quota(checkup):
     """The keys themselves need more than the quota, so compacting and defragmenting free nothing."""
     exceed_quota(checkup, (f"/registry/events/default/{number}" for number in itertools.count()))
 
 
 @incident(r"(?i)(disk|volume|file ?system)[^.]* (full|free|left)|no (free )?(space|room)|out of (disk )?space",
-          source="https://github.com/etcd-io/etcd/issues/4220", server="go")
+          source="https://github.com/etcd-io/etcd/issues/4220", server="go", varies=EVERYTHING)
 def full_disk(checkup):
     """Another program has filled the disk of a member, which exits."""
     member = checkup.machines[2]
@@ -56,7 +56,7 @@ def full_disk(checkup):
 
 
 @incident(all_of(r"\bwal\b|\blog\b", r"crc|checksum|damaged|corrupt"),
-          source="https://github.com/etcd-io/etcd/issues/11488")
+          source="https://github.com/etcd-io/etcd/issues/11488", varies=EVERYTHING)
 def damaged_log(checkup):
     """After a hard reset, a record in a member's log has zeros in place of its data."""
     member = checkup.machines[2]
@@ -71,7 +71,8 @@ def damaged_log(checkup):
 
 @incident(r"(?i)(database|\bdb\b)[^.]* (empty|missing|lost|behind|older|truncated|0 bytes|ends at)"
           r"|(empty|missing|lost|no|truncated) (database|db\b)|snapshot[^.]* (newer|ahead)",
-          source="https://github.com/etcd-io/etcd/issues/11949", server="go", flags=("--snapshot-count=5",))
+          source="https://github.com/etcd-io/etcd/issues/11949", server="go", flags=("--snapshot-count=5",),
+          varies=all_but("server"))
 def database_lost_in_power_cut(checkup):
     """A power cut has emptied a member's database, which therefore lacks what its last snapshot stands for."""
     member = checkup.machines[2]
@@ -86,7 +87,7 @@ def database_lost_in_power_cut(checkup):
 
 @incident(r"(?i)(directory|folder)[^.]* (empty|missing|lost|wiped|not exist|no (member|data|log))"
           r"|lost its (data|files)|no (member's |etcd )?(data|member)\b|already been bootstrapped",
-          source="https://github.com/etcd-io/etcd/issues/11410", server="go")
+          source="https://github.com/etcd-io/etcd/issues/11410", server="go", varies=EVERYTHING)
 def data_gone_after_reboot(checkup):
     """A member kept its data in memory, and cannot found the cluster a second time after a reboot."""
     member = checkup.machines[2]
@@ -98,7 +99,7 @@ def data_gone_after_reboot(checkup):
 
 
 @incident(r"(?i)\b(f?lock|f?locked|locks)\b|(another|other) (etcd )?process|in use by",
-          source="https://github.com/etcd-io/etcd/issues/14061")
+          source="https://github.com/etcd-io/etcd/issues/14061", varies=EVERYTHING)
 def database_locked(checkup):
     """A process that was left over still locks a member's database, so the member does not come up."""
     member = checkup.machines[2]

@@ -4,7 +4,7 @@ import subprocess
 import threading
 import time
 
-from incident import incident
+from incident import all_but, incident
 from stage import need, until
 from staging import accepts, issue, logged, restart_all
 
@@ -34,7 +34,7 @@ def sign_again(checkup, path, first_day, last_day):
         "-rand_serial", "-startdate", date(first_day), "-enddate", date(last_day)))
 
 
-@incident("has expired", rule="certificate-expired", server="go")
+@incident("has expired", rule="certificate-expired", server="go", varies=all_but("tls"))
 def all_certificates_expired(checkup):
     """After a year, the machines restart. Without a quorum, no member completes a handshake with a client."""
     for one in checkup.machines:
@@ -58,11 +58,11 @@ def no_client_certificate(checkup):
     checkup.line = f"-u ETCDCTL_CERT -u ETCDCTL_KEY {checkup.line}"
 
 
-@incident("peer certificate of m-2: it is not for servers", rule="peer-certificate")
+@incident("peer certificate of m-2: it is not for servers", rule="peer-certificate", varies=all_but("tls"))
 def wrong_peer_certificate(checkup):
     """A member got a peer certificate for signing code."""
     member = checkup.machines[2]
-    path = issue(checkup, member, "codeSigning")
+    path = issue(checkup, member, "codeSigning", "peer" if checkup.stage.scenario.layout == "two-cas" else "client")
     checkup.restart(member, f"--peer-cert-file={path}", f"--peer-key-file={path}", waits=False)
     need(until(lambda: logged(checkup.machines[0], "incompatible key usage")), "make the peers refuse it")
     need(until(lambda: checkup.stage.serves(checkup.machines[0])), "keep the quorum")

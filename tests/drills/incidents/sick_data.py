@@ -4,7 +4,7 @@ import os
 import shutil
 import signal
 
-from incident import incident
+from incident import EVERYTHING, all_but, incident
 from judge import DAMAGED, VALUE
 from stage import need, until
 from staging import await_keys, change_value, examine_files, fail_to_start, lead, make_learner, put_large
@@ -23,7 +23,7 @@ def restore(checkup, machine, backup, *flags):
 
 
 @incident("m-1 and m-2 lack the writes", rule="unequal-data", server="go", layouts=("kubeadm", "http-port"),
-          is_cured=True)
+          is_cured=True, varies=all_but("server"), victim=0)
 def restored_on_one_member(checkup):
     """The others start empty. They are the majority, but only the first has the keys."""
     stage, backup = checkup.stage, checkup.stage.root / "backup.db"
@@ -40,7 +40,8 @@ def restored_on_one_member(checkup):
     checkup.after["On the machine of m-2"] = lambda: [one.start() for one in checkup.machines]
 
 
-@incident("The data of m-0 differs", rule="unequal-data", server="go", is_cured=True)
+@incident("The data of m-0 differs", rule="unequal-data", server="go", is_cured=True,
+          varies=all_but("server"), victim=0)
 def one_member_from_old_backup(checkup):
     """It applies the leader's whole log once more, and so has the highest revision."""
     stage, backup, member = checkup.stage, checkup.stage.root / "backup.db", checkup.machines[0]
@@ -58,7 +59,8 @@ def one_member_from_old_backup(checkup):
     checkup.applies, checkup.skips = "keep the data of m-1 and m-2", "On the machine of"
 
 
-@incident("The data of m-1 differs", rule="unequal-data", layouts=("kubeadm", "http-port"), is_cured=True)
+@incident("The data of m-1 differs", rule="unequal-data", layouts=("kubeadm", "http-port"), is_cured=True,
+          varies=EVERYTHING, victim=1)
 def changed_value_through_loopback(checkup):
     """The operator is on that machine, and names 127.0.0.1, as under kubeadm."""
     member = checkup.machines[1]
@@ -69,7 +71,7 @@ def changed_value_through_loopback(checkup):
     checkup.line = f"ETCDCTL_ENDPOINTS={member.scheme}://127.0.0.1:2379 {checkup.line}"
 
 
-@incident("The data of m-2 differs", rule="unequal-data", layouts=("kubeadm", "http-port"))
+@incident("The data of m-2 differs", rule="unequal-data", layouts=("kubeadm", "http-port"), varies=EVERYTHING)
 def changed_value_on_learner(checkup):
     """A promotion would make the damage a voter's."""
     member = checkup.machines[2]
@@ -78,7 +80,7 @@ def changed_value_on_learner(checkup):
     await_keys(checkup, member)
 
 
-@incident("The CORRUPT alarm is raised", rule="corrupt", is_cured=True)
+@incident("The CORRUPT alarm is raised", rule="corrupt", is_cured=True, varies=all_but("tls"), victim=1)
 def corrupt_alarm(checkup):
     """The periodic check has found a changed value."""
     world = World(checkup.stage, checkup.judge)
@@ -134,7 +136,7 @@ def flip_value(checkup, member):
 
 
 @incident("m-1 is in quarantine.* --auto-repair is off", rule="damaged-member", layouts=("kubeadm", "http-port"),
-          flags=("--auto-repair=false",), is_cured=True)
+          flags=("--auto-repair=false",), is_cured=True, varies=all_but("server"), victim=1)
 def quarantined(checkup):
     """The member has found a changed value at its start."""
     flip_value(checkup, checkup.machines[1])
@@ -159,7 +161,7 @@ def damaged_value_of_the_only_member(checkup):
     checkup.restart(member)
 
 
-@incident("m-2", rule="foreign-member", server="go", layouts=("kubeadm", "http-port"), is_cured=True)
+@incident("m-2", rule="foreign-member", server="go", layouts=("kubeadm", "http-port"), is_cured=True, varies=EVERYTHING)
 def foreign_cluster_id(checkup):
     """One member was restored with another token."""
     member, backup = checkup.machines[2], checkup.stage.root / "backup.db"
@@ -172,7 +174,7 @@ def foreign_cluster_id(checkup):
     checkup.applies = "Otherwise"
 
 
-@incident("is outdated", rule="lost-entries", layouts=LAYOUTS, is_cured=True)
+@incident("is outdated", rule="lost-entries", layouts=LAYOUTS, is_cured=True, varies=all_but("leader"))
 def outdated_directory(checkup):
     """A machine was put back to an earlier image."""
     member, old = checkup.machines[2], checkup.stage.root / "old"
@@ -189,7 +191,7 @@ def outdated_directory(checkup):
     checkup.applies = "If it is lost, and the other"
 
 
-@incident("2 different clusters", rule="different-clusters", server="go")
+@incident("2 different clusters", rule="different-clusters", server="go", varies=EVERYTHING)
 def founded_alone(checkup):
     """A member has lost its data, and founded a cluster of its own."""
     member = checkup.machines[2]
@@ -198,7 +200,7 @@ def founded_alone(checkup):
     checkup.applies = "first save"
 
 
-@incident("each side has a quorum", rule="different-voters", server="go")
+@incident("each side has a quorum", rule="different-voters", server="go", varies=all_but("tls"))
 def forced_new_cluster(checkup):
     """One member was started with --force-new-cluster, while the others went on."""
     checkup.restart(checkup.machines[2], "--force-new-cluster", "--listen-peer-urls=https://127.0.0.1:2390")

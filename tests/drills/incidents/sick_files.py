@@ -5,7 +5,7 @@ import re
 import shutil
 
 from advice import Follower
-from incident import incident
+from incident import EVERYTHING, incident
 from judge import VALUE, Fault
 from stage import need, until
 from staging import await_keys, await_no_leader, examine_files, fail_to_start, id_of, lead, logged, put_large, set_flag
@@ -195,29 +195,26 @@ def only_database_deleted(checkup):
     restore(checkup, member)
 
 
-@incident("database is damaged", rule="damaged-database", layouts=LAYOUTS, is_cured=True)
+@incident("database is damaged", rule="damaged-database", layouts=LAYOUTS, is_cured=True, varies=EVERYTHING)
 def one_database_damaged(checkup):
     """The other two accept writes."""
-    lead(checkup, checkup.machines[0])
     damage_database(stop_and_examine(checkup, 2))
     checkup.applies = "other members accept writes"
 
 
-@incident("database is damaged", rule="damaged-database", is_cured=True)
+@incident("database is damaged", rule="damaged-database", is_cured=True, varies=EVERYTHING)
 def two_databases_damaged(checkup):
     """The third member has no quorum."""
-    lead(checkup, checkup.machines[0])
     for number in 1, 2:
         damage_database(stop_and_examine(checkup, number))
     await_no_leader(checkup, checkup.machines[0])
     checkup.applies = "If they do not"
 
 
-@incident("was emptied", rule="emptied", server="go", is_cured=True)
+@incident("was emptied", rule="emptied", server="go", is_cured=True, varies=EVERYTHING)
 def emptied_directory(checkup):
     """A start on a lost disk has left an empty database."""
     member = checkup.machines[2]
-    lead(checkup, checkup.machines[0])
     checkup.fills["MEMBER_ID"] = id_of(checkup, member)
     member.wipe()
     fail_to_start(member)

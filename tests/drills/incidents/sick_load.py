@@ -7,7 +7,7 @@ import signal
 import threading
 import time
 
-from incident import incident
+from incident import all_but, incident
 from stage import need, until
 from staging import (
     alter_observations,
@@ -72,7 +72,8 @@ def full(checkup):
     checkup.after["free space"] = lambda: need(Command(checkup.stage, "etcdctl reclaim --yes").succeeds(), "reclaim")
 
 
-@incident("The disk of m-2 is full", rule="disk-full", layouts=("kubeadm", "http-port"), is_cured=True)
+@incident("The disk of m-2 is full", rule="disk-full", layouts=("kubeadm", "http-port"), is_cured=True,
+          varies=all_but("server"))
 def running_on_full_disk(checkup):
     """Another program has filled the volume of a member, which has not needed more room yet."""
     member = checkup.machines[2]
@@ -106,6 +107,21 @@ def hot_key(checkup):
     """A client rewrites one key all the time."""
     threading.Thread(target=write_often, args=(checkup, 900, 100_000, 0.05), daemon=True).start()
     checkup.line += " --sample=6s"
+
+
+@incident("causes much load", rule="heavy-client", layouts=("http-port",), size=1)
+def heavy_reader(checkup):
+    """A client reads all keys in a loop."""
+    def read():
+        link = http.client.HTTPConnection(checkup.machines[0].address, 2382)
+        while True:
+            link.request("POST", "/v3/kv/range", json.dumps({"key": "AA==", "range_end": "AA=="}))
+            link.getresponse().read()
+            time.sleep(0.02)
+
+    for number in range(20):
+        put_large(checkup, f"large/{number}")
+    threading.Thread(target=read, daemon=True).start()
 
 
 @incident("Watchers of m-0", rule="slow-watchers", layouts=("http-port",), size=1)
@@ -145,10 +161,9 @@ def hanging_disk(checkup):
     checkup.stage.ask(checkup.machines[0], "put", "k", "v")
 
 
-@incident("m-2 has stalled", rule="stalled")
+@incident("m-2 has stalled", rule="stalled", varies=all_but("server", "leader", "restart"))
 def hanging_follower(checkup):
     """A sync of a follower does not return."""
-    lead(checkup, checkup.machines[0])
     delay_syncs(checkup.machines[2], 100_000)
     checkup.judge.write(checkup.machines[0], "late")
 
@@ -174,10 +189,10 @@ def behind(checkup):
     alter_observations(checkup, change)
 
 
-@incident("Round trips between m-2 and the leader", rule="slow-network", layouts=("http-port",))
+@incident("Round trips between m-2 and the leader", rule="slow-network", layouts=("http-port",),
+          varies=all_but("leader"))
 def distant_member(checkup):
     """One member is far away."""
-    lead(checkup, checkup.machines[0])
     member = checkup.machines[2]
     member.shut_down()
     delay_link(member, 0.08)

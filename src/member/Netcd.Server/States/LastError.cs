@@ -11,12 +11,12 @@ public sealed class LastError(IDisk disk, string dataDirectory)
     private const string FirstLine = "netcd-last-error 1\n";
     private const int Bytes = 2048;
 
-    private readonly string _path = $"{dataDirectory}/member/last-error";
+    public string Path { get; } = $"{dataDirectory}/member/last-error";
 
     /// <summary>Takes the room for an error, and keeps an earlier one. Call it while the data is locked.</summary>
     public void Reserve() => Try(() =>
     {
-        using var file = disk.Open(_path, DiskOpenMode.OpenOrCreate);
+        using var file = disk.Open(Path, DiskOpenMode.OpenOrCreate);
         if (file.Length < Bytes)
         {
             file.Write(0, Pad(FirstLine));
@@ -27,10 +27,25 @@ public sealed class LastError(IDisk disk, string dataDirectory)
     {
         var text = string.Join(": ", Causes(failure).Distinct(StringComparer.Ordinal));
         var line = string.Concat(text.Take(Bytes).Select(static one => char.IsControl(one) ? ' ' : one));
-        using var file = disk.Open(_path, DiskOpenMode.OpenOrCreate);
+        using var file = disk.Open(Path, DiskOpenMode.OpenOrCreate);
         file.Write(0, Pad($"{FirstLine}time {time:u}\nerror {line}"));
         file.SyncData();
     });
+
+    /// <summary>Returns the error; null if there is none, or if the file cannot be read.</summary>
+    public string? Read()
+    {
+        var bytes = new byte[Bytes];
+        Try(() =>
+        {
+            using var file = disk.Open(Path, DiskOpenMode.Read);
+            file.Read(0, bytes);
+        });
+        var text = System.Text.Encoding.UTF8.GetString(bytes);
+        return text.StartsWith(FirstLine, StringComparison.Ordinal) && text.Split("\nerror ", 2) is [_, var error]
+            ? error.Trim()
+            : null;
+    }
 
     private static IEnumerable<string> Causes(Exception? failure)
     {

@@ -12,14 +12,17 @@ public static class DiagnosisOutput
     private const int Width = 100;
     private const string Indent = "               ";
 
+    /// <param name="report">Where to print.</param>
+    /// <param name="diagnosis">What to print.</param>
+    /// <param name="beginsWithStep">Whether a text repeats the first step under the verdict, above long facts.</param>
     /// <exception cref="ExitException">
     /// There are findings: the code is 1 for warnings, and 2 for critical ones.
     /// </exception>
-    public static void Print(Report report, Diagnosis diagnosis)
+    public static void Print(Report report, Diagnosis diagnosis, bool beginsWithStep = false)
     {
         if (report.IsText)
         {
-            report.Text(Text(diagnosis));
+            report.Text(Text(diagnosis, beginsWithStep));
         }
         else
         {
@@ -57,10 +60,11 @@ public static class DiagnosisOutput
         _ => "note",
     };
 
-    private static string Text(Diagnosis diagnosis)
+    private static string Text(Diagnosis diagnosis, bool beginsWithStep)
     {
         var text = new StringBuilder();
         Line(text, $"{StatusOf(diagnosis).ToUpperInvariant()}: ", diagnosis.Verdict);
+        Steps(text, beginsWithStep ? diagnosis.Findings.SelectMany(static one => one.Next).Take(1) : []);
         text.Append(diagnosis.Facts.Count > 0 ? "\n" : "");
         foreach (var fact in diagnosis.Facts)
         {
@@ -76,14 +80,7 @@ public static class DiagnosisOutput
             }
 
             Wrap(text, "  consequence", finding.Consequence);
-            foreach (var (index, step) in finding.Next.Index())
-            {
-                Wrap(text, index == 0 ? "  next" : "", step.Text);
-                if (step.Command is { } command)
-                {
-                    Line(text, Indent + "  $ ", command);
-                }
-            }
+            Steps(text, finding.Next);
         }
 
         foreach (var (index, step) in diagnosis.Legend.Index())
@@ -99,6 +96,18 @@ public static class DiagnosisOutput
         }
 
         return text.ToString();
+    }
+
+    private static void Steps(StringBuilder text, IEnumerable<Remedy> steps)
+    {
+        foreach (var (index, step) in steps.Index())
+        {
+            Wrap(text, index == 0 ? "  next" : "", step.Text);
+            if (step.Command is { } command)
+            {
+                Line(text, Indent + "  $ ", command);
+            }
+        }
     }
 
     // Names come from servers and from files of other people, so they must not control the terminal.

@@ -42,7 +42,9 @@ internal sealed class ClusterView
         Answering = [.. Members.SelectMany(IfAnswering)];
         Voters = [.. Members.Where(static member => member.IsVoter)];
         Leader = Answering.Where(static one => one.Status.IsLeader).MaxBy(static one => one.Status.Term);
-        Witnesses = Witness.All(this);
+        Local = Members.FirstOrDefault(one => observations.Node is { } node
+            && (node.MemberId is "" ? one.Listed.Name == node.Name : one.Id == node.MemberId));
+        Witnesses = [.. Witness.All(this, observations.Node).DistinctBy(static one => one.Report.MemberId)];
     }
 
     public Observations Observations { get; }
@@ -60,6 +62,9 @@ internal sealed class ClusterView
     public IReadOnlyList<MemberView> Voters { get; }
 
     public IReadOnlyList<AnsweringMember> Answering { get; }
+
+    /// <summary>The member on the observer's machine; null if that was not examined, or is not listed.</summary>
+    public MemberView? Local { get; }
 
     public IReadOnlyList<Witness> Witnesses { get; }
 
@@ -130,9 +135,10 @@ internal sealed class ClusterView
     private bool IsOwn(PeerPortObservation port) => port.ClusterId == "" || ClusterId == ""
         || port.ClusterId == ClusterId;
 
-    // The observer guesses port 2380 beside a port 2379 that lists no members.
+    // The observer guesses port 2380 beside a port 2379 that lists no members, or only itself on another host.
     private PeerPortObservation? UnlistedPeerPortOf(ListedMember member, IReadOnlyList<ListedMember> list) =>
-        Observations.PeerPorts.FirstOrDefault(port => port.Members.Any(one => one.Id == member.Id) && IsOwn(port)
+        Observations.PeerPorts.FirstOrDefault(port => IsOwn(port)
+            && (port.Members.Any(one => one.Id == member.Id) || (list.Count == 1 && port.Certificate is not null))
             && member.ClientUrls.Select(EndpointText.Address).Contains($"{EndpointText.Host(port.Url)}:2379")
             && !list.SelectMany(static one => one.PeerUrls).Select(EndpointText.Host)
                 .Contains(EndpointText.Host(port.Url)));

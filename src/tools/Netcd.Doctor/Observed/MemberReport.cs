@@ -1,8 +1,6 @@
 namespace Netcd.Doctor.Observed;
 
-/// <summary>What a member of netcd says of itself at <c>/state</c>. It needs no quorum for that.</summary>
-/// <param name="State">A name from docs/reference/states.md.</param>
-/// <param name="Reason">Why it is in that state; empty if it serves.</param>
+/// <summary>What a member of netcd says of itself, also without a quorum (docs/reference/states.md).</summary>
 public sealed record MemberReport(string State, string Reason)
 {
     /// <summary>Empty while the member reads its files. So is the cluster's ID.</summary>

@@ -35,6 +35,9 @@ public sealed record Observations
     /// <summary>Why the member that was asked for it has not told.</summary>
     public ProbeFailure? LargestKindFailure { get; set; }
 
+    /// <summary>Null unless the observer used the member on its own machine.</summary>
+    public Witnesses.NodeObservation? Node { get; set; }
+
     /// <summary>Null if the user named no backup.</summary>
     public BackupObservation? Backup { get; set; }
 }

@@ -11,11 +11,12 @@ public static class RuleNames
         "backup", "bad-endpoint", "behind", "certificate-expired", "certificate-expires", "certificate-refused",
         "client-url", "clock-skew", "corrupt", "cut-off", "damaged-disk", "damaged-member", "defragmenting", "denied",
         "different-clusters", "different-voters", "disk-full", "even-voters", "foreign-member", "forgotten-learner",
-        "fragmentation", "gateway", "hot-key", "incomplete", "key-limit", "key-limits-differ", "key-limits-file",
-        "leader-changes", "missing-link", "never-started", "no-compaction", "no-leader", "no-quorum", "no-space",
-        "not-etcd", "open-files", "open-peer-port", "peer-certificate", "peer-url", "plain-secrets", "quota",
-        "runaway-kind", "slow-disk", "slow-network", "slow-watchers", "slow-writes", "stalled", "unequal-data",
-        "unreachable", "version-skew", "writes-stall", "wrong-port", "wrong-scheme",
+        "fragmentation", "gateway", "heavy-client", "hot-key", "incomplete", "key-limit", "key-limits-differ",
+        "key-limits-file", "leader-changes", "log-errors", "missing-link", "never-started", "no-compaction",
+        "no-leader", "no-quorum", "no-space", "not-etcd", "not-running", "open-files", "open-peer-port",
+        "peer-certificate", "peer-url", "plain-secrets", "quota", "runaway-kind", "slow-disk", "slow-network",
+        "slow-watchers", "slow-writes", "stalled", "unequal-data", "unreachable", "version-skew", "writes-stall",
+        "wrong-port", "wrong-scheme",
     ];
 
     public static IReadOnlyList<string> OfDirectories { get; } =

@@ -10,9 +10,11 @@ internal static class Advice
     public static Remedy ReadLog(object member) => Remedy.Reading(
         $"Read the last log lines on the machine of {member}.{MemberControl.OtherLogs}", static one => one.LastLines);
 
-    public static Remedy JudgeFiles(ClusterView cluster, IReadOnlyList<MemberView> members) => new Remedy(
-        $"If {Phrases.List(members)} ends again at once, stop it, and examine its data directory on its machine.",
-        "etcdutl doctor --data-dir=DIR").Stops(cluster, members);
+    /// <summary>Takes members or endpoints, and leaves out the one on whose machine the check has run.</summary>
+    public static Remedy[] OnNode(ClusterView cluster, IEnumerable<object> members) =>
+        Phrases.List(members.Except([cluster.Local, cluster.Observations.Node?.Endpoint])) is [_, ..] names
+            ? [new($"On the machine of {names}, examine the member's process, files and log.", "etcdctl doctor --node")]
+            : [];
 
     public static Remedy Stops(this Remedy step, ClusterView cluster, params IEnumerable<MemberView> members) =>
         step.Stops(cluster.ClusterId, members.Select(static one => one.Listed));

@@ -12,6 +12,24 @@ internal static class ClientFacts
     // Probes and the console stay below this.
     private const double RequestsMin = 3;
 
+    private const double HeavyRequests = 500;
+    private const double HeavyBytes = 10_000_000;
+
+    public static IEnumerable<RuleResult> Heavy(ClusterView cluster) => All(cluster, static seen => seen.Clients)
+        .Where(static one => one.Client.Requests >= HeavyRequests
+            || one.Client.SentBytes + one.Client.ReceivedBytes >= HeavyBytes)
+        .OrderByDescending(static one => one.Client.Requests).Take(1)
+        .Select(one => new Finding("heavy-client", Severity.Note, $"The client {one.Client} causes much load.")
+        {
+            Evidence =
+            [
+                $"Each second, it sends {Phrases.Number(one.Client.Requests)} requests to {one.Member}, and exchanges "
+                + $"{Phrases.Bytes(one.Client.SentBytes + one.Client.ReceivedBytes)}.",
+            ],
+            Consequence = "If other clients find the cluster slow, this may be why.",
+            Next = [new("See what the clients do.", cluster.Etcdctl("clients --cluster"))],
+        });
+
     public static IEnumerable<string> Busiest(ClusterView cluster) => All(cluster, static seen => seen.Clients)
         .Where(static one => one.Client.Requests >= RequestsMin)
         .OrderByDescending(static one => one.Client.Requests).Take(NamedMax)

@@ -13,9 +13,9 @@ internal static class ClientPortRules
         var hosts = cluster.Members.SelectMany(static one => one.Listed.PeerUrls.Take(1)).Where(one => !IsLocal(one));
 
         // Ports that are mapped to one machine, as with Docker, lead to each member at its own URL.
-        var local = cluster.Members.Where(static one => one.Listed.ClientUrls is [_, ..] urls && urls.All(IsLocal)
-            && (one.SharesUrls || !urls.Select(EndpointText.Address).Contains(EndpointText.Address(one.Endpoint))))
-            .ToList();
+        var local = cluster.Members.Where(one => one.Listed.ClientUrls is [_, ..] urls && urls.All(IsLocal)
+            && (one.SharesUrls || one == cluster.Local
+                || !urls.Select(EndpointText.Address).Contains(EndpointText.Address(one.Endpoint)))).ToList();
         if (local.Count > 0 && hosts.Select(EndpointText.Host).Distinct(StringComparer.Ordinal).Count() > 1)
         {
             yield return new Finding(

@@ -105,6 +105,12 @@ internal static class CoverageRules
         "disk, leader changes, watchers, quota and compaction",
         static one => one.Seen.MetricsFailure?.Text ?? "it gave its metrics less than twice");
 
+    public static IEnumerable<RuleResult> FreeSpace(ClusterView cluster) => Skipped(
+        cluster.Answering.Where(one =>
+            !cluster.Witnesses.Any(at => at.Member == one.Member && at.Report.FreeBytes >= 0)),
+        "the free disk space",
+        static _ => "it is not reported; run etcdctl doctor --node on each machine");
+
     public static IEnumerable<RuleResult> Logins(ClusterView cluster) => Skipped(
         cluster.Answering.Where(static one => one.Status.ClusterId.Length == 0),
         "cluster ID, member list and hash",

@@ -23,13 +23,10 @@ internal static class DataRules
         {
             var agreeing = (sides.Count > 1 ? sides[0] : cluster.Answering.Except(learners))
                 .Where(one => one.Member.IsVoter && !Lacking(cluster, one).Any()).ToList();
-            List<AnsweringMember> odd = agreeing.Count >= cluster.Quorum
-                ?
-                [
-                    .. cluster.Answering.Except(agreeing).Where(one => learners.Contains(one)
-                        || Lacking(cluster, one).Any() || sides.Skip(1).Any(side => side.Contains(one))),
-                ]
-                : [.. cluster.Answering.Where(one => lacking.Count > 0 && !Lacking(cluster, one).Any())];
+            var odd = agreeing.Count >= cluster.Quorum
+                ? cluster.Answering.Except(agreeing).Where(one => learners.Contains(one)
+                    || Lacking(cluster, one).Any() || sides.Skip(1).Any(side => side.Contains(one))).ToList()
+                : cluster.Answering.Where(one => lacking.Count > 0 && !Lacking(cluster, one).Any()).ToList();
             var fork = Fork.Of(cluster, odd);
             yield return new Finding(
                 alarms.Count > 0 ? "corrupt" : "unequal-data",

@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
@@ -18,7 +19,9 @@ internal static class LinkRules
 
         yield return new Finding(
             "peer-url",
-            cluster.HasLostQuorum ? Severity.Critical : Severity.Warning,
+            cluster.HasLostQuorum ? Severity.Critical
+                : stale.TrueForAll(one => MayBeHidden(cluster, one)) ? Severity.Note
+                : Severity.Warning,
             stale.TrueForAll(static one => one.PeerPort?.Failure?.Text == "no such host")
                 ? $"The host in the peer URL of {Phrases.List(stale)} does not resolve."
                 : Phrases.Subject(stale, "runs, but not at its peer URL", "run, but not at their peer URLs")
@@ -31,8 +34,8 @@ internal static class LinkRules
                 .. Missing(cluster).Select(Describe),
                 .. WitnessRules.Quotes(cluster, stale),
             ],
-            Consequence = "The others cannot connect to such a member, or send it a snapshot. Two of them cannot reach "
-                + "each other, so they may elect no leader.",
+            Consequence = "The others cannot connect to such a member, or send it a snapshot. So no member can join "
+                + "through it, and two of them may elect no leader.",
             Next =
             [
                 new(
@@ -59,7 +62,7 @@ internal static class LinkRules
             {
                 Evidence = [.. missing.Select(Describe), .. WitnessRules.Quotes(cluster, one.Member, other.Member)],
                 Consequence = "If the leader fails, they may not be able to elect another.",
-                Next = [QuorumRules.PeerLog(one), QuorumRules.CheckPeers([one.Member, other.Member])],
+                Next = QuorumRules.CheckPeers(cluster, [one.Member, other.Member]),
             };
         }
     }
@@ -77,7 +80,11 @@ internal static class LinkRules
     // The peer ports may be on a network that the observer cannot use, so one failure alone says nothing. A member that
     // answers at the URL that it advertises is at least not behind a tunnel.
     private static bool IsStale(ClusterView cluster, MemberView member) =>
-        cluster.Members.Count > 1 && member.PeerPort?.Failure?.Kind is FailureKind.Refused or FailureKind.NoRoute
+        cluster.Members.Count == 1
+        ? member.Status is not null && member.PeerPort?.Failure?.Kind is { } failure
+            && (failure is FailureKind.Refused or FailureKind.NoRoute
+                || (failure == FailureKind.Silent && !MayBeHidden(cluster, member)))
+        : member.PeerPort?.Failure?.Kind is FailureKind.Refused or FailureKind.NoRoute
         && (member.Status is null
             ? member.UnlistedPeerPort is not null && !cluster.PeersHear(member)
             : (cluster.Members.Any(static one => one.PeerPort is { Failure: null } or { Certificate: not null })
@@ -85,6 +92,11 @@ internal static class LinkRules
                 || ((!member.Status.HasLeader || Missing(cluster).Any(link => Joins(link, member)))
                     && member.Listed.ClientUrls.Select(EndpointText.Address)
                         .Contains(EndpointText.Address(member.Endpoint))));
+
+    // A container may publish only its client port, and a member that is to stay alone often has the default URL.
+    private static bool MayBeHidden(ClusterView cluster, MemberView member) => cluster.Members.Count == 1
+        && (member.Listed.PeerUrls.All(static url => url == FlagDefaults.PeerUrl)
+            || (member.UnlistedPeerPort is null && cluster.Local is null));
 
     // If two members whose ports both fail are connected, at least one of the ports works for members.
     private static bool HasLinkToLike(ClusterView cluster, MemberView member) => cluster.Answering.Any(

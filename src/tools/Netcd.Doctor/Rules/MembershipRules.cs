@@ -63,7 +63,7 @@ internal static class MembershipRules
     public static IEnumerable<RuleResult> Learners(ClusterView cluster) => cluster.Answering
         .Where(one => one.Status is { IsLearner: true, HasLeader: true } && cluster.HasQuorum)
         .Where(one => !cluster.Answering.Any(other => IsBehind(one, other)))
-        .Where(one => !DataRules.IsUnequalLearner(cluster, one))
+        .Where(one => !DataRules.IsUnequalLearner(cluster, one) && !QuorumRules.IsCutOff(cluster, one))
         .Select(learner => new Finding(
             "forgotten-learner", Severity.Warning, $"The learner {learner} has caught up, but was not promoted.")
         {

@@ -52,13 +52,14 @@ internal static class QuorumRules
         bool Hangs(AnsweringMember member) => othersSync && MayHang(member);
 
         // A member that hears its leader, but applies nothing, is behind.
-        var groups = cluster.Answering.Where(one => cluster.HasQuorum && IsCutOff(one))
+        var groups = cluster.Answering.Where(one => cluster.HasQuorum && IsCutOff(cluster, one))
             .Where(one => Hangs(one) || !MembershipRules.IsStuck(one)).GroupBy(Hangs);
         foreach (var group in groups)
         {
             var members = group.ToList();
             var disk = Advice.CheckDisk(Phrases.List(members));
-            Remedy[] network = [PeerLog(members[0]), CheckPeers(members.Select(static one => one.Member))];
+            var views = members.ConvertAll(static one => one.Member);
+            var network = CheckPeers(cluster, views);
             yield return new Finding(
                 group.Key ? "stalled" : "cut-off",
                 Severity.Warning,
@@ -69,9 +70,11 @@ internal static class QuorumRules
                 Evidence =
                 [
                     .. members.Select(Symptom), .. LinkRules.Blocked(members), "Other members confirm reads.",
-                    .. WitnessRules.Quotes(cluster, [.. members.Select(static one => one.Member)]),
+                    .. WitnessRules.Quotes(cluster, views),
                 ],
-                Consequence = "Its clients time out, or read old data. " + Advice.Margin(cluster, cluster.Working),
+                Consequence = "Its clients time out, or read old data. "
+                    + (views.Exists(static one => one.IsVoter) ? Advice.Margin(cluster, cluster.Working)
+                        : "Do not promote it before it is connected."),
                 Next = group.Key ? [disk, .. network] : [.. network, disk],
             };
         }
@@ -79,15 +82,13 @@ internal static class QuorumRules
 
     private static string Symptom(AnsweringMember member) =>
         !member.Status.HasLeader ? $"{member} has no leader."
+        : member.Status.IsLearner ? $"The learner {member} names a leader, but that does not hear it."
         : member.Status.IsLeader ? $"{member} calls itself the leader, but could not confirm a read."
         : $"{member} names a leader, but could not confirm a read.";
 
     // A member that is cut off drops its leader within seconds. One whose disk hangs may not get to do that.
-    private static bool MayHang(AnsweringMember member) => member.Status.HasLeader
+    private static bool MayHang(AnsweringMember member) => member.Status is { HasLeader: true, IsLearner: false }
         && member.Metric(MetricNames.Syncs + "_count") > 0 && member.Growth(MetricNames.Syncs + "_count") == 0;
-
-    private static bool IsCutOff(AnsweringMember member) =>
-        !member.Member.HasQuorum && (!member.Status.HasLeader || member.FailsReads);
 
     private static Finding TooFew(ClusterView cluster, List<MemberView> missing, string[] evidence)
     {
@@ -105,6 +106,7 @@ internal static class QuorumRules
                 new Remedy(
                     $"Start {(needed < missing.Count ? $"at least {needed} of " : "")}{Phrases.List(missing)}. "
                     + "Then nothing is lost.").Starts(cluster, missing),
+                .. Advice.OnNode(cluster, missing),
                 Recover(cluster),
             ],
         };
@@ -144,18 +146,26 @@ internal static class QuorumRules
             ?
             [
                 .. cluster.Answering.Where(MayHang).Select(Advice.CheckDisk),
-                PeerLog(cluster.Answering[0]),
-                CheckPeers(cluster.Voters),
+                .. CheckPeers(cluster, cluster.Voters),
                 .. cluster.Answering.Any(MayHang) ? [] : new[] { Advice.CheckDisk("each member") },
             ]
             : [new Remedy("Start the members that do not run."), Recover(cluster)],
     };
 
-    public static Remedy PeerLog(AnsweringMember member) => Remedy.Reading(
-        $"On the machine of {member}, see why it does not reach its peers.",
-        static one => $"{one.Log} -n 500 | grep -E 'unhealthy status|rejected connection|mismatch|slow fdatasync'");
+    /// <summary>A learner confirms no reads, and never drops its leader. So the leader must have heard it.</summary>
+    public static bool IsCutOff(ClusterView cluster, AnsweringMember member) => !member.Member.HasQuorum
+        && (!member.Status.HasLeader || member.FailsReads
+            || (member.Status.IsLearner && cluster.Leader is { IsCalm: true } leader
+                && member.Status.SecondsAfter(member.FirstStatus) >= 1
+                && member.Status.CommittedIndex == member.FirstStatus.CommittedIndex
+                && (leader.BytesFrom(member.Member) is { } bytes
+                    ? bytes == 0
+                    : leader.Status.CommittedIndex > member.Status.CommittedIndex)));
 
-    public static Remedy CheckPeers(IEnumerable<MemberView> members) => new(
-        "Check the firewall and the peer certificates for "
-        + $"{Phrases.List(members.SelectMany(static one => one.Listed.PeerUrls).DefaultIfEmpty("the peer ports"))}.");
+    public static Remedy[] CheckPeers(ClusterView cluster, IReadOnlyList<MemberView> members) =>
+    [
+        .. Advice.OnNode(cluster, members.Contains(cluster.Local) ? [] : members.Take(1)),
+        new("Check the firewall and the peer certificates for "
+            + $"{Phrases.List(members.SelectMany(static one => one.Listed.PeerUrls))}."),
+    ];
 }

@@ -19,16 +19,33 @@ internal static class ReachRules
             .Where(static one => one is not { Failure.Kind: FailureKind.Denied, Statuses.Count: > 0 })
             .Where(one => !IsDefragmenting(one) && !cluster.Witnesses.Any(at => at.Waits && at.Report == one.Report))
             .SelectMany(static one => one.Failure is { } failure ? [(one.Endpoint, Failure: failure)] : NoFailures)
-            .Where(static one => !CertificateRules.Explains(one.Failure)).ToList();
+            .Where(one => !CertificateRules.Explains(one.Failure) && !NodeRules.Explains(cluster, one.Endpoint))
+            .ToList();
         foreach (var group in failed.GroupBy(static one => one.Failure.Kind))
         {
             var names = group.Select(static one => one.Endpoint).ToList();
             var advice = FailureAdvice.Of(group.Key, names, cluster.Commands);
+            if (advice.Rule == "unreachable" && cluster is { HasMemberList: true, HasQuorum: true }
+                && cluster.Answering.Count == cluster.Members.Count)
+            {
+                advice = advice with
+                {
+                    Summary = $"{advice.Summary} All listed members answer, so that may be of a removed member.",
+                    Next = [new("If so, take it out of the clients' endpoints, and keep its service stopped.")],
+                };
+            }
+
             yield return new Finding(advice.Rule, isBlind ? Severity.Critical : Severity.Warning, advice.Summary)
             {
-                Evidence = [.. group.Select(static one => $"{one.Endpoint}: {one.Failure.Text}")],
+                Evidence =
+                [
+                    .. group.Select(static one => $"{one.Endpoint}: {one.Failure.Text}"),
+                    .. names.SelectMany(one => NodeRules.Quotes(cluster, one)),
+                ],
                 Consequence = "Clients with the same settings cannot use this endpoint.",
-                Next = advice.Next,
+                Next = advice.Rule == "unreachable"
+                    ? [.. Advice.OnNode(cluster, names), .. advice.Next]
+                    : advice.Next,
             };
         }
 
@@ -56,7 +73,7 @@ internal static class ReachRules
         var groups = missing.Where(one => !cluster.HasLostQuorum && !CertificateRules.Explains(one.Seen?.Failure))
             .Where(one => !IsDefragmenting(one.Seen) && !SilenceRules.Explains(cluster, one))
             .Where(static one => one.Seen?.Failure?.Kind is not (FailureKind.AskedLate or FailureKind.Denied))
-            .Where(one => !(one.SharesUrls && Works(cluster, one)))
+            .Where(one => !(one.SharesUrls && Works(cluster, one)) && !NodeRules.Explains(cluster, one.Endpoint))
             .GroupBy(one => (
                 IsHeard: cluster.PeersHear(one) && !Hangs(one.Seen),
                 Runs: one.Runs && (Hangs(one.Seen) || !cluster.HasJustLeft(one))));
@@ -83,7 +100,7 @@ internal static class ReachRules
     /// <summary>Says why a member has no status.</summary>
     public static string Why(MemberView member) => member.Seen switch
     {
-        _ when member.Report is { Reason.Length: > 0 } report => new Witness("", report, member).Quote,
+        _ when member.Report is { Reason.Length: > 0 } report => WitnessRules.Quote(member, report),
         null when member.SharesUrls =>
             $"{member} was not reached through {Phrases.List(member.Listed.ClientUrls)}, and no member hears it.",
         null when member.Runs => $"{member} runs at {member.PeerPort?.Url}, but has not joined yet.",
@@ -150,6 +167,7 @@ internal static class ReachRules
             [
                 .. members.Select(Why),
                 .. WitnessRules.Quotes(cluster, members),
+                .. members.SelectMany(one => NodeRules.Quotes(cluster, one.Endpoint)),
                 .. members.Where(cluster.HasJustLeft).Select(static one =>
                     $"The other members lost their connections to {one} during this check."),
             ],
@@ -158,11 +176,11 @@ internal static class ReachRules
                 : "A learner that is down does not catch up.",
             Next =
             [
+                .. Advice.OnNode(cluster, members),
                 Advice.ReadLog(names),
                 members.Exists(static one => Hangs(one.Seen)) ? Advice.CheckDisk(names)
                     : run ? new("Check the way to the peer ports of the others, and the peer certificates.")
                     : new Remedy($"Start {names} again.").Starts(cluster, members),
-                .. run ? [] : new[] { Advice.JudgeFiles(cluster, members) },
                 .. cluster.HasQuorum && !run && !isUnsure
                 && members.TrueForAll(static one => one.Listed.Name.Length > 0)
                     ? Advice.Replace(cluster, members, "Only if its machine or its data is gone")

@@ -79,10 +79,7 @@ internal static class SilenceRules
         return cluster.Observations.PeerPorts.FirstOrDefault(port => port.ClusterId.Length > 0
             && port.ClusterId != cluster.ClusterId && addresses.Contains(EndpointText.Address(port.Url))) is { } foreign
             ? $"{foreign.Url} answers for cluster {foreign.ClusterId}, but this is cluster {cluster.ClusterId}."
-            : member.Seen?.NearbyMetrics?.MemberId() is { } id && cluster.Members.All(one => one.Id != id)
-                && !cluster.HasStreamTo(member) && member.Runs
-                ? $"The metrics on its host are those of member {id}, which this cluster does not have."
-                : null;
+            : null;
     }
 
     private static bool LacksDescriptors(ClusterView cluster, MemberView member) =>

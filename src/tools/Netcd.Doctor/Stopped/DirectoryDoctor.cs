@@ -43,4 +43,9 @@ public static class DirectoryDoctor
             Facts = [.. DirectoryFacts.Of(seen)],
         };
     }
+
+    /// <summary>What keeps the member from running, whichever program it has.</summary>
+    internal static IEnumerable<Finding> Obstacles(DirectoryObservations seen) => Judge(seen).Findings.Where(one =>
+        one.Severity == Severity.Critical
+        && one.Rule is not ("v2-keys" or "v2-proxy" or "too-new" or "corrupt" or "no-space"));
 }

@@ -8,6 +8,11 @@ internal static class DirectoryFacts
     public static IEnumerable<string> Of(DirectoryObservations seen)
     {
         yield return $"directory: {seen.DataDirectory}";
+        if (seen.LastError is { } error)
+        {
+            yield return $"its last run ended with: {error.Text}";
+        }
+
         if (seen.Log is { } log)
         {
             var name = seen.Members.FirstOrDefault(member => member.Id == log.MemberId)?.Name;

@@ -5,7 +5,7 @@ namespace Netcd.Doctor.Stopped;
 /// <summary>What was seen in the files of a stopped member. A part that could not be read is null or empty.</summary>
 /// <param name="DataDirectory">The absolute path that was examined.</param>
 /// <param name="WalDirectory">The absolute path of the log; null if it is in the data directory.</param>
-public sealed record DirectoryObservations(string DataDirectory, string? WalDirectory)
+public sealed record DirectoryObservations(string DataDirectory, string? WalDirectory = null)
 {
     /// <summary>What prevents a start, or its trial; empty if the start succeeds.</summary>
     public IReadOnlyList<StartObstacle> Obstacles { get; init; } = [];
@@ -40,6 +40,9 @@ public sealed record DirectoryObservations(string DataDirectory, string? WalDire
 
     /// <summary>The free space of the fuller one of the two directories' disks; null if it is unknown.</summary>
     public long? FreeBytes { get; init; }
+
+    /// <summary>The fatal error that a member of netcd has left there; null if it has written anything since.</summary>
+    public MemberError? LastError { get; init; }
 
     public bool HasTornWrite { get; init; }
 

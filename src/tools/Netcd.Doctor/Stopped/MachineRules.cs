@@ -34,9 +34,7 @@ internal static class MachineRules
     public static IEnumerable<RuleResult> FullDisk(DirectoryObservations seen) =>
         seen.FreeBytes is < SegmentBytes and var free ? [Full("this member", free, $" {Folders(seen)}")] : [];
 
-    /// <param name="member">Whose disk it is.</param>
-    /// <param name="free">Its free bytes.</param>
-    /// <param name="folders">The member's directories, each quoted and after a space.</param>
+    /// <summary>Each of the folders is quoted, and follows a space.</summary>
     public static Finding Full(string member, long free, string folders) =>
         new("disk-full", Severity.Critical, $"The disk of {member} is full.")
         {

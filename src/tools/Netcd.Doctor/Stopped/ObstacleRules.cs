@@ -96,10 +96,10 @@ internal static class ObstacleRules
                 "damaged-log", "The write-ahead log is damaged or incomplete.", NoStart,
                 DirectoryAdvice.RecoverFromLog(seen, "If you have no sound copy of it")),
             ObstacleKind.MissingDatabase => Critical(
-                "missing-database", "The database is missing, empty or outdated.", NoDatabase(seen),
-                DirectoryAdvice.Recover(seen)),
+                "missing-database", "The database is missing, empty or outdated.", NoStart,
+                [.. SelfRepair(seen), .. DirectoryAdvice.Recover(seen)]),
             ObstacleKind.DamagedDatabase => DamagedDatabase(
-                seen, seen.DatabaseProblems is { Count: > 0 } found ? found : [obstacle.Message], NoDatabase(seen)),
+                seen, seen.DatabaseProblems is { Count: > 0 } found ? found : [obstacle.Message], NoStart),
             ObstacleKind.V2Keys => Critical(
                 "v2-keys", "Clients wrote keys with the version 2 API, which netcd does not serve.",
                 "netcd refuses to start, so that these keys are not lost unnoticed.",
@@ -120,7 +120,7 @@ internal static class ObstacleRules
         };
     }
 
-    private static bool IsEmpty(DirectoryObservations seen) =>
+    internal static bool IsEmpty(DirectoryObservations seen) =>
         seen.Database is not { Applied.Index: > 0 } && seen.DatabaseProblems is not [_, ..];
 
     private static Finding Emptied(DirectoryObservations seen, StartObstacle obstacle) => new(
@@ -135,11 +135,15 @@ internal static class ObstacleRules
         ],
     };
 
-    private static string NoDatabase(DirectoryObservations seen) =>
+    private static Remedy[] SelfRepair(DirectoryObservations seen) =>
         seen.Members.Count == 1 || seen.Obstacles.Any(static one => one.Kind == ObstacleKind.DamagedLog)
-            ? NoStart
-            : "The member does not serve. If two other members are sound and one of them runs netcd, netcd starts in "
-                + "quarantine and repairs the database by itself. Try that first.";
+            ? []
+            :
+            [
+                new Remedy(
+                    "If two other members are sound and one of them runs netcd, start this one with netcd. It goes "
+                    + "into quarantine, and repairs the database by itself.").StartsOwn(),
+            ];
 
     private static Finding DamagedDatabase(
         DirectoryObservations seen, IReadOnlyList<string> problems, string consequence) =>
@@ -149,7 +153,7 @@ internal static class ObstacleRules
                 ? problems
                 : [.. problems.Take(EvidenceMax), $"The check found {Phrases.Number(problems.Count)} problems in all."],
             Consequence = consequence,
-            Next = DirectoryAdvice.RecoverFromDatabase(seen),
+            Next = [.. SelfRepair(seen), .. DirectoryAdvice.RecoverFromDatabase(seen)],
         };
 
     private static Remedy[] Elsewhere(DirectoryObservations seen, ObstacleKind kind)

@@ -13,7 +13,7 @@ internal static class StateRules
         {
             yield return new Finding("removed", Severity.Critical, "This member was removed from its cluster.")
             {
-                Evidence = [$"Its own files list {seen.Log?.MemberId} as removed."],
+                Evidence = [$"Its own files, or its log, say that {seen.Log?.MemberId} was removed."],
                 Consequence = "It cannot serve again with this data, not even with --force-new-cluster.",
                 Next = [DirectoryAdvice.Add(seen)],
             };

@@ -57,10 +57,11 @@ internal static class WitnessRules
                 new Finding(
                     cluster.HasQuorum ? "cut-off" : "no-quorum",
                     cluster.HasQuorum ? Severity.Warning : Severity.Critical,
-                    Phrases.Subject(waiting, "runs, but waits", "run, but wait")
-                    + (cluster.HasQuorum ? " for the leader." : " for a quorum."))
+                    cluster.HasQuorum
+                        ? $"{Phrases.Subject(waiting, "is", "are")} cut off from the leader."
+                        : $"{Phrases.Subject(waiting, "runs, but waits", "run, but wait")} for a quorum.")
                 {
-                    Evidence = [.. waiting.Select(static one => one.Quote), .. Quotes(cluster)],
+                    Evidence = [.. waiting.Select(static one => Quote(one, one.Report)), .. Quotes(cluster)],
                     Consequence = "After a start, a member serves clients only when it has reached a leader.",
                     Next =
                     [
@@ -79,6 +80,8 @@ internal static class WitnessRules
             with { Severity = isSpare ? Severity.Warning : Severity.Critical });
     }
 
+    public static string Quote(object member, MemberReport report) => $"{member} is {report.State}: {report.Reason}.";
+
     /// <summary>The errors of connections to and from these members; without any, of all connections.</summary>
     public static IEnumerable<string> Quotes(ClusterView cluster, params IReadOnlyList<MemberView> members) =>
         Complaints(cluster).Where(one => members.Count == 0 || members.Any(at => at == one.Who || at == one.About))
@@ -92,5 +95,6 @@ internal static class WitnessRules
         from witness in cluster.Witnesses
         from error in witness.Report.PeerErrors
         select (witness.Member, cluster.Members.FirstOrDefault(one => one.Id == error.Peer),
-            $"{witness} says{(error.Peer is "" ? "" : $" of {cluster.NameOf(error.Peer)}")}: \"{error.Text}\".");
+            $"{witness} says{(error.Peer is "" ? "" : $" of {cluster.NameOf(error.Peer)}")}: \"{error.Text}\""
+            + (error.Text.Contains("i/o timeout") ? ", as with a firewall or a machine that is off." : "."));
 }

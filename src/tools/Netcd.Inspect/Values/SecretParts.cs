@@ -151,7 +151,7 @@ internal static partial class SecretParts
 
     private static bool IsName(string name) => name.AsSpan().ContainsAny(Hints) && NameEnd().IsMatch(name);
 
-    private static string Replace(string text, Func<string, string> replace) =>
+    internal static string Replace(string text, Func<string, string> replace) =>
         !text.AsSpan().ContainsAny(Hints) ? text : InText().Replace(text, match =>
         {
             var secret = match.Groups["secret"];

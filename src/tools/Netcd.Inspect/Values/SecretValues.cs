@@ -26,6 +26,9 @@ public static class SecretValues
                 || Words.Any(word => text.Contains(word, StringComparison.OrdinalIgnoreCase));
     }
 
+    /// <summary>Returns a line of text without what looks like a password, a token or a private key.</summary>
+    public static string HideIn(string line) => SecretParts.Replace(line, static _ => Hidden);
+
     /// <summary>Whether a value is a secret, or has secret parts. An encrypted value has none.</summary>
     public static bool HasSecrets(ReadOnlySpan<byte> key, ValueContent value) =>
         value.Stored?.Encryption is null && (IsSecret(key, value) || value.Secrets is not []);

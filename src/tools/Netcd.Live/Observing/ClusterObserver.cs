@@ -88,6 +88,7 @@ public sealed class ClusterObserver
             }
         }
 
+        _examination.Options.PeerUrls.ToList().ForEach(AskPeerPort);
         try
         {
             _tasks.Enqueue(_examination.Options.ComparesData ? ProbeHashesAsync() : Task.CompletedTask);

@@ -118,12 +118,17 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         }
     }
 
-    // A member that waits for a quorum serves no clients. Its peer port still tells who the members are.
+    // A member that waits for a quorum serves no clients. Its peer port still tells who the members are. A lone member
+    // that has moved does not notice that the list has its old address.
     private async Task GuessPeerPortAsync()
     {
         await FirstRound.WaitAsync(_clock.FirstRoundEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var address = EndpointText.Address(endpoint);
-        if (isGiven && Seen.MemberLists.Count == 0 && address.EndsWith(UsualClientPort, StringComparison.Ordinal))
+        var mayHaveMoved = Seen.MemberLists is [[var only], ..]
+            && only.ClientUrls.Select(EndpointText.Address).Contains(address)
+            && !only.PeerUrls.Select(EndpointText.Host).Contains(EndpointText.Host(endpoint));
+        if ((mayHaveMoved || (isGiven && Seen.MemberLists.Count == 0))
+            && address.EndsWith(UsualClientPort, StringComparison.Ordinal))
         {
             cluster.AskPeerPort(Scheme + address[..^UsualClientPort.Length] + UsualPeerPort);
         }
@@ -137,9 +142,10 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         {
             using var nearby = new MetricsLine(endpoint, examination);
             var page = nearby.ReadAsync(memberId: null, _clock.LastRound);
+            var report = nearby.FindReportAsync(_clock.LastRound);
             Seen.Connects = Seen.Failure is null && await PortIdentity.ConnectsAsync(endpoint, _clock.LastRound);
             Seen.NearbyMetrics = await page;
-            Seen.Report = await nearby.ReadReportAsync(_clock.LastRound);
+            Seen.Report = await report;
         }
     }
 
@@ -203,12 +209,13 @@ internal sealed class EndpointObserver(string endpoint, bool isGiven, Examinatio
         Seen.Statuses = sample is null ? Seen.Statuses : [.. Seen.Statuses, sample];
     }
 
-    // A member that hangs may still serve its metrics, which does not make the port a wrong one.
+    // A member that hangs may still serve its metrics, which does not make the port a wrong one. Nor does a
+    // port for gRPC alone, whose calls wait for a quorum.
     private static ProbeFailure? Explain(ProbeFailure? failure, ProbeFailure? identity) =>
         (failure?.Kind, identity?.Kind) switch
         {
             (FailureKind.Other, not (null or FailureKind.Silent)) => identity,
-            (FailureKind.Silent, not (null or FailureKind.WrongPort)) => identity,
+            (FailureKind.Silent, not (null or FailureKind.WrongPort)) when identity != PortIdentity.NoPages => identity,
             _ => failure,
         };
 

@@ -17,6 +17,11 @@ internal sealed class MetricsLine(string endpoint, Examination examination) : ID
     public async Task<MemberReport?> ReadReportAsync(CancellationToken deadline) =>
         _found is { } web ? await ReportProbe.RunAsync(web, deadline) : null;
 
+    /// <summary>Returns a report from any port of the host. It comes even if the metrics wait for a quorum.</summary>
+    public async Task<MemberReport?> FindReportAsync(CancellationToken deadline) =>
+        (await Task.WhenAll(_ports.Where(one => one.IsNear).Select(one => ReportProbe.RunAsync(one.Web, deadline))))
+        .FirstOrDefault(static one => one is not null);
+
     /// <summary>Returns null if no port has a page of the member.</summary>
     /// <param name="memberId">Null if it is unknown. Then any member on the endpoint's host will do.</param>
     /// <param name="deadline">Ends the search.</param>

@@ -20,6 +20,9 @@ public sealed record ObserverOptions
     /// <summary>Where to look for metrics that a client port does not serve; null to look nowhere else.</summary>
     public MetricsAddresses? Metrics { get; init; }
 
+    /// <summary>Peer ports that are known to be of the cluster. They list the members without a quorum.</summary>
+    public IReadOnlyList<string> PeerUrls { get; init; } = [];
+
     /// <summary>Returns the value of a variable, for the settings of a proxy.</summary>
     public Func<string, string?> Environment { get; init; } = static _ => null;
 }

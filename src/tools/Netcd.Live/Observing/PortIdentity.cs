@@ -10,6 +10,8 @@ internal static class PortIdentity
     public static readonly ProbeFailure OnlyMetrics =
         new(FailureKind.WrongPort, "this port serves metrics, but no gRPC");
 
+    public static readonly ProbeFailure NoPages = new(FailureKind.NotEtcd, "a web server answers with HTTP status 404");
+
     public static readonly ProbeFailure Quarantined =
         new(FailureKind.Other, "the member is in quarantine, because its database is damaged");
 

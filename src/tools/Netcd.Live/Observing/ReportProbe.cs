@@ -29,7 +29,7 @@ internal static class ReportProbe
                 ClusterId = Text(root, "cluster"),
                 HasLeader = Text(root, "leader").Length > 0,
                 FreeBytes = !root.TryGetProperty("freeBytes", out var disks) ? null : disks.EnumerateObject()
-                    .Min(static one => one.Value.ValueKind == JsonValueKind.Number ? one.Value.GetInt64() : (long?)null),
+                    .Min(static one => one.Value.ValueKind == JsonValueKind.Null ? (long?)null : one.Value.GetInt64()),
                 PeerErrors = !root.TryGetProperty("peers", out var peers) ? [] :
                 [
                     .. peers.EnumerateArray().Where(peer => Fails(peer, now))

@@ -1,8 +1,11 @@
 using Netcd.Base;
 using Netcd.Disk;
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Stopped;
+using Netcd.Inspect.Values;
 using Netcd.Offline.Checking;
 using Netcd.Server.Boot;
+using Netcd.Server.States;
 using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Observing;
@@ -32,6 +35,7 @@ public static class DirectoryObserver
             }
 
             seen = seen with { Access = FileAccessCheck.Run(seen, number), FreeBytes = FreeBytesOf(seen) };
+            seen = seen with { LastError = LastErrorOf(seen, layout) };
 
             // A member that starts in the meantime waits for this lock, so all steps see the same files.
             using var held = LockWait.Run(tools.LockTimeout, () => Lock(disk, layout.Database));
@@ -47,11 +51,23 @@ public static class DirectoryObserver
         }
     }
 
+    /// <summary>Returns the free space of the fuller one of the member's disks; null without a directory.</summary>
+    public static long? FreeBytesOf(DirectoryObservations seen) => new[] { seen.DataDirectory, seen.WalDirectory }
+        .OfType<string>().Where(Directory.Exists).Min(static path => (long?)RealDisk.Instance.FreeBytes(path));
+
     private static string Absolute(string path) =>
         Path.TrimEndingDirectorySeparator(Path.GetFullPath(SystemPath.Of(path)));
 
-    private static long? FreeBytesOf(DirectoryObservations seen) => new[] { seen.DataDirectory, seen.WalDirectory }
-        .OfType<string>().Where(Directory.Exists).Min(static path => (long?)RealDisk.Instance.FreeBytes(path));
+    // The file keeps an error for good, so only one that is about as new as the data tells how the last run ended.
+    private static MemberError? LastErrorOf(DirectoryObservations seen, DataLayout layout)
+    {
+        var file = new LastError(RealDisk.Instance, seen.DataDirectory);
+        var time = File.GetLastWriteTimeUtc(file.Path);
+        return file.Read() is { } text && Directory.Exists(layout.Wal) && Directory.GetFiles(layout.Wal, "*.wal")
+            .Append(layout.Database).All(path => File.GetLastWriteTimeUtc(path) <= time.AddSeconds(1))
+                ? new MemberError(SecretValues.HideIn(text), Time: new DateTimeOffset(time))
+                : null;
+    }
 
     private static IDiskFile? Lock(TrialDisk disk, string database)
     {

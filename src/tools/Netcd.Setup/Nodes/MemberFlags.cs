@@ -29,6 +29,10 @@ public sealed class MemberFlags
     /// <summary>Returns the path in a flag, as this program finds the file; empty if the flag is not set.</summary>
     public string PathOf(string flag) => Locate(this[flag]);
 
+    /// <summary>The files among its <c>--log-outputs</c>.</summary>
+    public IEnumerable<string> LogFiles => this["log-outputs"].Split(',', StringSplitOptions.TrimEntries)
+        .Where(static one => one is not ("" or "default" or "stdout" or "stderr" or "systemd/journal")).Select(Locate);
+
     /// <summary>Returns the URLs in a flag, without those of Unix sockets.</summary>
     public IReadOnlyList<Uri> UrlsOf(string flag, string otherwise = "") =>
     [
@@ -66,7 +70,10 @@ public sealed class MemberFlags
     private static Dictionary<string, string> Flatten(YamlPart file)
     {
         IEnumerable<(string, string)> Of(YamlPart section, string prefix) => section.Members
-            .Where(static one => one.Value.Node is JsonValue).Select(one => (prefix + one.Key, one.Value.Text));
+            .Where(static one => one.Value.Node is JsonValue or JsonArray)
+            .Select(one => (prefix + one.Key, one.Value.Node is JsonValue
+                ? one.Value.Text
+                : string.Join(',', one.Value.Items.Select(static item => item.Text))));
         var flags = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (name, value) in Of(file, "").Concat(Of(file["client-transport-security"], ""))
             .Concat(Of(file["peer-transport-security"], "peer-")))

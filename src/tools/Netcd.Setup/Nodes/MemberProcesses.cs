@@ -50,6 +50,37 @@ public static class MemberProcesses
         return found;
     }
 
+    /// <summary>Whether a signal or a debugger has stopped the process.</summary>
+    public static bool IsSuspended(int id, NodeFiles files) =>
+        Texts(files, $"/proc/{id}/stat", ')') is [_, .., [' ', 'T' or 't', ..]];
+
+    /// <summary>Returns the processes that listen at the member's URLs, as far as this user may see them.</summary>
+    public static IEnumerable<(Uri Url, string Id, string Program)> AtPorts(NodeMember member, NodeFiles files)
+    {
+        var urls = member.Settings.UrlsOf("listen-client-urls", NodeAccess.UsualUrl).Concat(member.PeerListeners)
+            .Concat(member.Settings.UrlsOf("listen-metrics-urls"))
+            .Concat(member.Settings.UrlsOf("listen-client-http-urls"));
+        var sockets = urls.SelectMany(url => files.SocketsAt(url).Select(inode => (Url: url, Inode: inode)))
+            .ToLookup(static one => $"socket:[{one.Inode}]", static one => one.Url, StringComparer.Ordinal);
+        return from process in sockets.Count == 0 ? [] : files.List("/proc")
+               where Path.GetFileName(process).All(char.IsAsciiDigit)
+               from descriptor in Descriptors(files, process)
+               from url in sockets[files.ReadLink(descriptor) ?? ""]
+               select (url, Path.GetFileName(process), Texts(files, $"{process}/comm", '\n').FirstOrDefault(""));
+    }
+
+    private static IReadOnlyList<string> Descriptors(NodeFiles files, string process)
+    {
+        try
+        {
+            return files.List($"{process}/fd");
+        }
+        catch (NodeException)
+        {
+            return [];
+        }
+    }
+
     // A proxy or a gateway has no flags of a member.
     private static NodeMember? TryRead(NodeMember member, ProgramStart start, NodeFiles files)
     {

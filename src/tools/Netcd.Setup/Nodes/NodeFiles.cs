@@ -34,20 +34,25 @@ public sealed class NodeFiles(string root)
     }
 
     /// <summary>Whether a program may listen at the URL. It makes no connection, which a member would log.</summary>
-    public bool MayListen(Uri url)
+    public bool MayListen(Uri url) => !File.Exists($"{root}/proc/net/tcp") || SocketsAt(url).Any();
+
+    /// <summary>Returns the inodes of the sockets that may listen at the URL.</summary>
+    internal IEnumerable<string> SocketsAt(Uri url)
     {
         const string Listening = "0A";
-        var tables = new[] { $"{root}/proc/net/tcp", $"{root}/proc/net/tcp6" }.Where(File.Exists).ToList();
+        const int InodeColumn = 9;
+        var tables = new[] { $"{root}/proc/net/tcp", $"{root}/proc/net/tcp6" }.Where(File.Exists);
         var address = IPAddress.TryParse(url.Host, out var parsed) && url.HostNameType == UriHostNameType.IPv4
             ? $"{BitConverter.ToUInt32(parsed.GetAddressBytes()):X8}"
             : "";
 
         // The kernel lists the listeners first, each with its address in hexadecimal digits.
-        return tables.Count == 0 || tables.Any(table => File.ReadLines(table).Skip(1)
-            .Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .TakeWhile(static row => row is [_, _, _, Listening, ..])
-            .Any(row => row[1].EndsWith($"{address}:{url.Port:X4}", StringComparison.Ordinal)
-                || row[1].TrimStart('0') == $":{url.Port:X4}"));
+        return tables.SelectMany(table => File.ReadLines(table).Skip(1)
+                .Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .TakeWhile(static row => row is [_, _, _, Listening, ..]))
+            .Where(row => row[1].EndsWith($"{address}:{url.Port:X4}", StringComparison.Ordinal)
+                || row[1].TrimStart('0') == $":{url.Port:X4}")
+            .Select(static row => row.ElementAtOrDefault(InodeColumn) ?? "");
     }
 
     /// <summary>Whether the file begins like a script.</summary>

@@ -66,6 +66,8 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
                 .OrderBy(static url => url.IsLoopback).Take(1),
         ];
 
+    public IReadOnlyList<Uri> PeerListeners => Settings.UrlsOf("listen-peer-urls", UsualPeerUrl);
+
     public string LayoutName => Layout switch
     {
         NodeLayout.Kubeadm => "kubeadm",
@@ -80,8 +82,6 @@ public sealed record NodeMember(NodeLayout Layout, string Source, MemberFlags Se
     internal bool HasServer { get; init; }
 
     internal string DataFlag => Settings["data-dir"] is { Length: > 0 } path ? path : $"{Name}.etcd";
-
-    internal IReadOnlyList<Uri> PeerListeners => Settings.UrlsOf("listen-peer-urls", UsualPeerUrl);
 
     /// <summary>Whether the other members reach it at this URL, or it listens there.</summary>
     public bool HasPeerUrl(string url) =>

@@ -65,6 +65,8 @@ internal static class DirectoryDoctorCommand
         // Here a placeholder stands for another directory than the member's.
         var control = NodeCommands.OfDirectory(directory, invocation.Console)?.Control;
         DiagnosisOutput.Print(
-            report, DirectoryDoctor.Judge(seen).Fit(control is null ? null : control with { DataFlags = null }));
+            report,
+            DirectoryDoctor.Judge(seen).Fit(control is null ? null : control with { DataFlags = null }),
+            beginsWithStep: true);
     }
 }

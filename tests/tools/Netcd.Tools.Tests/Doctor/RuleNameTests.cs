@@ -10,7 +10,7 @@ public sealed partial class RuleNameTests
     // Texts of the rules that look like names.
     private static readonly string[] Words =
     [
-        "abstaining", "action", "du", "joining", "quarantined", "prefix", "rule",
+        "abstaining", "action", "du", "joining", "quarantined", "serving", "prefix", "rule",
         "advertise", "advertises", "are", "backups", "ca", "database", "defrag", "do", "doctor", "does", "expired", "file", "has",
         "have", "http", "https", "is", "key", "kind", "lack", "lacks", "learner", "list", "lists", "log", "need", "needs", "next", "quorum",
         "reason", "reclaim", "recover", "refuse", "refuses", "revision", "run", "runs", "salvage", "secret", "serial", "subject", "take", "takes",
@@ -26,7 +26,7 @@ public sealed partial class RuleNameTests
         var texts = folders.Split(' ').SelectMany(folder => Directory.GetFiles(Path.Combine(Fixtures.RepositoryRoot, "src", "tools", "Netcd.Doctor", folder)))
             .SelectMany(path => Name().Matches(File.ReadAllText(path))).Select(match => match.Groups["name"].Value).ToHashSet();
 
-        Assert.Equal("", string.Join(' ', texts.Except(names).Except(Words).Order()));
+        Assert.Equal("", string.Join(' ', texts.Except(RuleNames.OfClusters).Except(RuleNames.OfDirectories).Except(Words).Order()));
         Assert.Empty(names.Except(texts).Except(["disk-full"])); // Both doctors use one rule for that.
     }
 

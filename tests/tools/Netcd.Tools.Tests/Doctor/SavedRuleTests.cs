@@ -9,10 +9,10 @@ public sealed class SavedRuleTests
     private readonly ObservedCluster _cluster = ObservedCluster.Saved();
 
     [Fact]
-    public void The_saved_cluster_is_healthy_and_only_its_backup_was_not_checked()
+    public void The_saved_cluster_is_healthy_and_only_its_disks_and_its_backup_were_not_checked()
     {
         Assert.Equal("", _cluster.Broken());
-        Assert.Equal(["backups"], _cluster.Judge().Skipped.Select(one => one.Subject));
+        Assert.Equal(["the free disk space of m1, m2 and m3", "backups"], _cluster.Judge().Skipped.Select(one => one.Subject));
     }
 
     [Theory]

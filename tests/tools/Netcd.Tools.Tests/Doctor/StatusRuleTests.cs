@@ -34,7 +34,7 @@ public sealed class StatusRuleTests
         var finding = cluster.Expect(Severity.Critical, "no-quorum");
 
         Assert.StartsWith("Start at least 1 of m3, m4 and m5.", finding.Next[0].Text, StringComparison.Ordinal);
-        Assert.Equal("etcdctl recover --expect-cluster=c1", finding.Next[1].Command);
+        Assert.Equal("etcdctl recover --expect-cluster=c1", finding.Next[^1].Command);
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class WitnessRuleTests
         var finding = _cluster.Expect(Severity.Critical, "no-quorum");
 
         Assert.Equal("https://10.0.0.1:2379 and https://10.0.0.2:2379 run, but wait for a quorum.", finding.Summary);
-        Assert.Contains("https://10.0.0.1:2379 says of https://10.0.0.2:2379: \"i/o timeout\".", finding.Evidence);
+        Assert.Contains("https://10.0.0.1:2379 says of https://10.0.0.2:2379: \"i/o timeout\", as with a firewall or a machine that is off.", finding.Evidence);
     }
 
     [Fact]

@@ -16,7 +16,8 @@ internal static class AcceptFlag
 
     public static IReadOnlyList<string> Read(Invocation invocation) =>
         invocation.List(Name) is var names
-        && names.Except(RuleNames.OfClusters).Except(RuleNames.Retired).FirstOrDefault() is { } unknown
+        && names.Except([.. RuleNames.OfClusters, .. RuleNames.OfDirectories, .. RuleNames.Retired]).FirstOrDefault()
+            is { } unknown
             ? throw Arguments.Bad(
                 $"--{Name}: no finding is called \"{VisibleText.Of(unknown)}\". Its name stands in its square brackets")
             : names;

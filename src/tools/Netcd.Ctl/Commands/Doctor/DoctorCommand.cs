@@ -1,12 +1,15 @@
 using Netcd.CommandLine;
 using Netcd.CommandLine.Start;
+using Netcd.Commands.Nodes;
 using Netcd.Commands.Output;
+using Netcd.Ctl.Nodes;
 using Netcd.Ctl.Session;
 using Netcd.Doctor;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Live.Observing;
 using Netcd.Recording.Observing;
+using Netcd.Setup.Nodes;
 
 namespace Netcd.Ctl.Commands.Doctor;
 
@@ -24,6 +27,7 @@ internal static class DoctorCommand
 
     private const string Description = """
         Asks all members at once, and ends within --command-timeout. It needs no quorum, and changes no key.
+        With --node it also examines that member's process, ports, disk and log, and its files if it is stopped.
         It prints a verdict, then each finding with its evidence, its consequence and the next command.
         The exit code is 0 if the cluster is healthy, 1 for warnings, 2 for critical findings, and higher if the
         command itself fails.
@@ -100,9 +104,14 @@ internal static class DoctorCommand
         var (report, options) = (Report.Create(invocation), OptionsOf(invocation));
         var accepted = AcceptFlag.Read(invocation);
         var backup = ObserveBackupAsync(invocation, options.Timeout);
+        var member = NodeFlag.MemberOf(invocation) is { } own
+            && client.Endpoints.Any(one => own.MayServe(one, onAnyHost: true)) ? own : null;
+        var node = member is null ? null : NodeObserver.ObserveAsync(member, invocation.Console, options.Timeout);
+        options = options with { PeerUrls = [.. member?.PeerUrls.Select(NodeAccess.TextOf) ?? []] };
         var observations = await WithProgressAsync(
             invocation.Console, options, ClusterObserver.ObserveAsync(client, options, invocation.Cancellation));
         observations.Backup = await backup;
+        observations.Node = node is null ? null : await node;
 
         // The verdict is printed even if the file cannot be written.
         var problem = invocation.Changed(SaveFlag)

@@ -49,8 +49,6 @@ internal sealed class SystemRunner(ProgramConsole console)
         }
     }
 
-    // The framework would also look in the working directory.
-    private string PathOf(string program) => console.Environment.GetValueOrDefault("PATH", "/usr/bin:/bin").Split(':')
-        .Where(Path.IsPathRooted).Select(folder => Path.Join(folder, program)).FirstOrDefault(File.Exists)
+    private string PathOf(string program) => console.FindProgram(program)
         ?? throw new NodeException($"this machine has no {program}. Nothing was changed");
 }
