@@ -32,6 +32,8 @@ class Machine:
         self.servers, self.has_http_port = stage.servers, True
         # More flags, and a command that runs the member, such as prlimit.
         self.more_flags, self.wrapper = stage.scenario.flags, []
+        # What its unit runs in place of its command, as far as etcdctl --node can see.
+        self.start_script = None
         self.turn = threading.RLock()
         self.enter = ["nsenter", f"--net=/run/netns/{self.name}"]
         ip(f"netns add {self.name}", f"link add {self.name} type veth peer name eth0 netns {self.name}",

@@ -63,7 +63,7 @@ public static class ClusterDoctor
         CoverageRules.Metrics,
         CoverageRules.FreeSpace,
         BackupRules.Recent,
-        NodeRules.Log,
+        static cluster => cluster.Observations.Node is { } node ? NodeRules.Log(cluster, node) : [],
     ];
 
     /// <param name="observations">What was seen.</param>
@@ -73,7 +73,7 @@ public static class ClusterDoctor
         Observations observations, CommandText commands, IReadOnlyCollection<string>? accepted = null)
     {
         var cluster = new ClusterView(observations, commands);
-        var facts = cluster.Members.Select(Describe).Concat(NodeRules.Facts(observations));
+        var facts = cluster.Members.Select(Describe).Concat(NodeRules.Facts(observations.Node));
         return new Diagnosis(Rules.SelectMany(rule => rule(cluster)), Healthy(cluster), accepted)
         {
             Facts = [.. facts, .. ClientFacts.Busiest(cluster)],

@@ -31,6 +31,20 @@ def peer_ports_guarded(checkup):
         drop_incoming(one, 2380, source="192.0.2.1")
 
 
+@incident(None, layouts=("two-cas", "init", "http-port"), server="go")
+def on_node(checkup):
+    """Earlier checks have left rejected connections in the member's log."""
+    in_background(checkup, "for n in $(seq 12); do etcdctl doctor --sample=1s & done; wait").succeeds()
+    checkup.go_to(checkup.victim)
+
+
+@incident(None, layouts=("http-port",))
+def started_by_script(checkup):
+    """The unit has none of the member's settings, which all lead to the usual ports."""
+    checkup.victim.start_script = "/usr/local/bin/start-member"
+    checkup.go_to(checkup.victim)
+
+
 def balance(checkup):
     config = checkup.stage.root / "haproxy.cfg"
     config.write_text("listen etcd\nmode tcp\ntimeout connect 5s\ntimeout client 1m\ntimeout server 1m\n"

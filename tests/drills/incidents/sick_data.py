@@ -35,8 +35,8 @@ def restored_on_one_member(checkup):
     for one in checkup.machines:
         one.start()
     need(until(stage.is_whole), "start the members")
-    checkup.applies = "you lose no write"
-    checkup.before["you lose no write"] = lambda: [one.wipe() for one in checkup.machines]
+    checkup.applies = "you lose no key"
+    checkup.before["you lose no key"] = lambda: [one.wipe() for one in checkup.machines]
     checkup.after["On the machine of m-2"] = lambda: [one.start() for one in checkup.machines]
 
 

@@ -1,10 +1,12 @@
 """What only a member's own machine can tell."""
 import signal
 import socket
+import time
 
 from incident import EVERYTHING, all_but, incident
+from incidents.sick_data import restore
 from stage import need, until
-from staging import accepts, fail_to_start, in_background, logged
+from staging import accepts, change_members, fail_to_start, id_of, in_background, logged
 
 LAYOUTS = ("kubeadm", "http-port")
 
@@ -46,6 +48,21 @@ def suspended(checkup):
     checkup.victim.process.send_signal(signal.SIGSTOP)
     need(until(lambda: checkup.stage.serves(checkup.machines[0])), "keep the quorum")
     look(checkup)
+
+
+@incident("^Nothing listens", rule="unreachable")
+def restored_after_removal(checkup):
+    """Its log still ends with the removal, but that was of other files."""
+    member, backup = checkup.victim, checkup.stage.root / "backup.db"
+    need(checkup.stage.ask(checkup.leader, "snapshot", "save", backup, seconds=20), "save a backup")
+    change_members(checkup, "remove", id_of(checkup, member))
+    need(until(lambda: not member.runs and logged(member, "permanently removed"), 20), "make the member exit")
+    time.sleep(4)
+    for one in checkup.machines:
+        one.wipe()
+    restore(checkup, member, backup)
+    look(checkup)
+    checkup.skips = "."
 
 
 @incident("rejected connection.* times", rule="log-errors", server="go")

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Netcd.Doctor.Observed;
-using Netcd.Doctor.Witnesses;
 using Netcd.Inspect.Values;
 
 namespace Netcd.Commands.Nodes;
@@ -11,7 +10,10 @@ namespace Netcd.Commands.Nodes;
 /// Finds the errors in the log of netcd or Go's etcd: in JSON, in the text of etcd 3.4, and in what the runtime and
 /// systemd print. Of JSON it keeps only the message and the error, because other fields can have keys and values.
 /// </summary>
-internal static partial class LogErrors
+/// <param name="Ending">The first fatal error of the last run that had one, unless it has served since.</param>
+/// <param name="Errors">The last distinct errors since the last start, the oldest first.</param>
+/// <param name="End">The time of the last line; null if no line has one.</param>
+internal sealed partial record LogErrors(MemberError? Ending, IReadOnlyList<MemberError> Errors, DateTimeOffset? End)
 {
     private const int ErrorsMax = 8;
     private const int LengthMax = 400;
@@ -19,18 +21,24 @@ internal static partial class LogErrors
     // Go's etcd repeats a failure about a peer every five seconds, and one to join every seven.
     private const double CurrentSeconds = 15;
 
-    // A peer tries again ten times a second. Single refusals come from probes, such as those of an earlier check.
-    private const int RefusalsMin = 10;
+    // After a pause, an error is counted anew. Otherwise the probes of repeated checks would add up.
+    private const double PauseSeconds = 10;
+
+    // The panics of one run follow each other at once, and systemd waits longer than this before the next.
+    private const double RunSeconds = 2;
 
     private const int TimeoutMilliseconds = 10_000;
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnorePatternWhitespace;
 
-    /// <summary>Returns the observation with the member's ending and its last errors.</summary>
-    public static NodeObservation Of(string log, NodeObservation seen)
+    public static LogErrors None { get; } = new(null, [], null);
+
+    /// <summary>Reads lines from several places, each of which is in the order of time.</summary>
+    public static LogErrors Of(params IEnumerable<string> logs)
     {
+        var lines = logs.SelectMany(LinesOf).OrderBy(static line => line.Time).ToList();
         var errors = new OrderedDictionary<string, MemberError>(StringComparer.Ordinal);
         var (ending, isFirst, isStopping) = ((MemberError?)null, true, false);
-        foreach (var line in log.Split('\n').Select(Parse))
+        foreach (var line in lines)
         {
             var isUsage = Usage().IsMatch(line.Text);
             if (isUsage || Start().IsMatch(line.Text))
@@ -46,7 +54,8 @@ internal static partial class LogErrors
             else if (!isStopping && (isUsage || line.Level is "fatal" or "panic" or "C" || Fatal().IsMatch(line.Text)))
             {
                 // A panic often causes a second one.
-                (ending, isFirst) = (isFirst ? line.Error() : ending, false);
+                var isCause = isFirst || line.Time > ending?.Time?.AddSeconds(RunSeconds);
+                (ending, isFirst) = (isCause ? new MemberError(Shown(line.Text), line.Peer, line.Time) : ending, false);
             }
             else if (!isStopping && (line.Level is "error" or "E" || Trouble().IsMatch(line.Text)
                 || line is { Level: "warn", HasError: true }))
@@ -54,28 +63,37 @@ internal static partial class LogErrors
                 // Ports and durations differ from one repetition to the next.
                 var key = line.Peer + Numbers().Replace(line.Text, "");
                 errors.Remove(key, out var earlier);
-                errors[key] = new MemberError(line.Text, line.Peer, line.Time, (earlier?.Count ?? 0) + 1);
+                var count = line.Time > earlier?.Time?.AddSeconds(PauseSeconds) ? 0 : earlier?.Count ?? 0;
+                errors[key] = new MemberError(line.Text, line.Peer, line.Time, count + 1);
             }
         }
 
-        return seen with
-        {
-            Ending = ending,
-            Errors = [.. errors.Values.TakeLast(ErrorsMax).Select(static one => one with { Text = Shown(one.Text) })],
-        };
+        return new(
+            ending,
+            [.. errors.Values.TakeLast(ErrorsMax).Select(static one => one with { Text = Shown(one.Text) })],
+            lines.Max(static line => line.Time));
     }
 
     /// <summary>Returns the errors of a running member in the form of the report that Go's etcd lacks.</summary>
-    public static MemberReport ReportOf(IEnumerable<MemberError> errors, DateTimeOffset now)
+    /// <remarks>A rejected connection names no peer, and may be that of a client or of an earlier check.</remarks>
+    public MemberReport Report(DateTimeOffset now)
     {
-        var current = errors.Where(one => one.Time >= now.AddSeconds(-CurrentSeconds)).ToList();
+        var current = Errors.Where(one => one.Time >= now.AddSeconds(-CurrentSeconds)).ToList();
         var joining = current.Find(static one => one.Text.Contains("publish ", StringComparison.Ordinal));
         return new(joining is null ? "serving" : "joining", joining is null ? "" : $"it logs \"{joining.Text}\"")
         {
-            PeerErrors = current.FindAll(static one => one.Peer.Length > 0 || (one.Count >= RefusalsMin
-                && one.Text.Contains("rejected connection", StringComparison.Ordinal)
-                && !one.Text.Contains("client endpoint", StringComparison.Ordinal))),
+            PeerErrors = current.FindAll(static one => one.Peer.Length > 0),
         };
+    }
+
+    // A line without a time, such as that of a panic, has the time of the line before it.
+    private static IEnumerable<Line> LinesOf(string log)
+    {
+        DateTimeOffset? time = null;
+        foreach (var line in log.Split('\n').Select(Parse))
+        {
+            yield return line with { Time = time = line.Time ?? time };
+        }
     }
 
     private static string Shown(string text) =>
@@ -86,7 +104,10 @@ internal static partial class LogErrors
     private static Line Parse(string line)
     {
         var parts = Parts().Match(line.TrimEnd()).Groups;
-        var (text, time) = (parts["text"].Value, TimeOf(parts["time"].Value));
+
+        // The time of a container's runtime comes first. Unlike that of etcd 3.4, it has a zone.
+        var time = parts["time"].Captures is [var first, ..] ? TimeOf(first.Value) : null;
+        var text = parts["text"].Value;
         if (parts["level"].Success || !text.StartsWith('{'))
         {
             var error = parts["error"];
@@ -113,7 +134,9 @@ internal static partial class LogErrors
     }
 
     private static DateTimeOffset? TimeOf(string text) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) ? time : null;
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) && time.Year is > 1 and < 9999
+            ? time
+            : null;
 
     // The prefix of a container's runtime, and then that of etcd 3.4 or of --log-format=console, without its fields.
     [GeneratedRegex(
@@ -138,6 +161,7 @@ internal static partial class LogErrors
     [GeneratedRegex(
         """
         ^(flag\ provided\ but|flag\ needs|invalid\ (boolean\ )?value|exec\ \S+:|Unhandled\ exception)
+        | ^error\ verifying\ flags
         | ^\S+:\ (Failed\ at\ step|Failed\ to\ (locate|load)|error\ while\ loading)
         """,
         Options,
@@ -147,7 +171,7 @@ internal static partial class LogErrors
     // These end the process, but have no such level. k3s writes the last one.
     [GeneratedRegex(
         """
-        ^(panic:|fatal\ error:|failed\ to\ verify\ flags|error\ verifying\ flags) | been\ permanently\ removed
+        ^(panic:|fatal\ error:|failed\ to\ verify\ flags) | been\ permanently\ removed
         | ^\S+:\ .*(OOM\ killer|code=killed,\ status=9) | ^time=\S+\ level=fatal
         """,
         Options,
@@ -170,8 +194,5 @@ internal static partial class LogErrors
     [GeneratedRegex("""(?<=value:\\?").*""", Options, TimeoutMilliseconds)]
     private static partial Regex Values();
 
-    private sealed record Line(string Level, string Text, string Peer, DateTimeOffset? Time, bool HasError)
-    {
-        public MemberError Error() => new(Shown(Text), Peer, Time);
-    }
+    private sealed record Line(string Level, string Text, string Peer, DateTimeOffset? Time, bool HasError);
 }

@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using Netcd.CommandLine;
 using Netcd.Setup.Nodes;
 
@@ -18,20 +20,42 @@ internal static class NodeLog
     /// <param name="console">Has the variable PATH.</param>
     /// <param name="deadline">Ends journalctl.</param>
     /// <exception cref="NodeException">There are no lines.</exception>
-    public static async Task<string> ReadAsync(
+    public static async Task<LogErrors> ReadAsync(
         NodeMember member, int? process, ProgramConsole console, CancellationToken deadline)
     {
         // A wrong flag and a panic go to standard error, also if the member has a file for its log.
         var text = member.Layout is NodeLayout.Kubeadm or NodeLayout.Rke2 ? Tails(OfPod(member, Pods))
-            : member.Unit.Length > 0 ? await OfUnitAsync(member.Unit, console, deadline)
+            : member.Unit.Length > 0 ? FromJournal(await OfUnitAsync(member.Unit, console, deadline))
             : "";
         var output = process is null ? null : new FileInfo($"/proc/{process}/fd/2").LinkTarget;
-        text += Tails(member.Settings.LogFiles.Take(1));
-        text = string.IsNullOrWhiteSpace(text) && output is ['/', ..] ? Tails([output]) : text;
-        return string.IsNullOrWhiteSpace(text)
+        var own = Tails(member.Settings.LogFiles.Take(1));
+        text = string.IsNullOrWhiteSpace(text + own) && output is ['/', ..] ? Tails([output]) : text;
+        return string.IsNullOrWhiteSpace(text + own)
             ? throw new NodeException("found no lines in the logs of pods, the journal or a file of --log-outputs")
-            : text;
+            : LogErrors.Of(own, text);
     }
+
+    /// <summary>Gives the records of the journal the form of a container's lines.</summary>
+    /// <remarks>etcd 3.4 leaves the time and the level to the journal.</remarks>
+    internal static string FromJournal(string records) => string.Join('\n', records.Split('\n').Select(static line =>
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(line);
+            string Field(string name) => json.RootElement.GetProperty(name).GetString() ?? "";
+            var time = DateTime.UnixEpoch.AddMicroseconds(
+                long.Parse(Field("__REALTIME_TIMESTAMP"), CultureInfo.InvariantCulture));
+            var level = Field("MESSAGE") is ['{', ..] ? null
+                : Field("PRIORITY") switch { "0" or "1" or "2" => "C", "3" => "E", _ => null };
+            return $"{time:O} stderr F {(level is null ? "" : $"{time:yyyy-MM-dd HH:mm:ss} {level} | journal: ")}"
+                + Field("MESSAGE");
+        }
+        catch (Exception problem) when (problem is JsonException or KeyNotFoundException or InvalidOperationException
+            or FormatException or OverflowException or ArgumentOutOfRangeException)
+        {
+            return line;
+        }
+    }));
 
     /// <summary>Returns the files of the last two containers, because the last one may have only just begun.</summary>
     /// <remarks>A folder is called NAMESPACE_POD-NODE_UID, so that of etcd-events begins like that of etcd.</remarks>
@@ -70,7 +94,7 @@ internal static class NodeLog
         try
         {
             using var journal = Process.Start(
-                new ProcessStartInfo(program, ["-u", unit, "-n", $"{JournalLines}", "-o", "cat", "-q", "--no-pager"])
+                new ProcessStartInfo(program, ["-u", unit, "-n", $"{JournalLines}", "-o", "json", "-a", "-q"])
                 {
                     UseShellExecute = false,
                     RedirectStandardOutput = true,

@@ -13,6 +13,9 @@ namespace Netcd.Commands.Nodes;
 /// <summary>Looks at the process, ports, disk, files and log of this machine's member. It changes nothing.</summary>
 public static class NodeObserver
 {
+    // A member that ends may write for a moment after its last line.
+    private const double LastWriteSeconds = 2;
+
     private static NodeFiles Files => NodeFiles.OfMachine;
 
     /// <summary>What cannot be seen in time, or by this user, is listed as unchecked.</summary>
@@ -23,28 +26,42 @@ public static class NodeObserver
     {
         using var deadline = new CancellationTokenSource(timeout);
         var seen = new NodeObservation(member.Name, EndpointOf(member));
-        var process = FindProcess(member, seen);
+
+        // A script or a container may give the member other settings and files than those that are seen here.
+        var doubt = member.Layout != NodeLayout.Other ? member.Doubt
+            : Directory.Exists(member.DataDirectory) ? ""
+            : $"{member.DataDirectory} does not exist, and may be a path in a container";
+        seen.Unchecked = doubt is "" ? [] : [new SkippedCheck($"the process and the files of {member.Name}", doubt)];
+        var process = doubt is "" ? FindProcess(member, seen) : null;
 
         // Each may meet a disk that hangs, and then must not hold up the other.
-        var log = TryAsync(
+        var reading = TryAsync(
             $"the log of {member.Name}",
-            async () => LogErrors.Of(await NodeLog.ReadAsync(member, process, console, deadline.Token), seen),
+            () => NodeLog.ReadAsync(member, process, console, deadline.Token),
             "",
             deadline.Token);
-        var disk = TryAsync(
+        var (disk, noDisk) = doubt is not "" ? (null, []) : await TryAsync(
             $"the files of {member.Name}",
-            () => Task.FromResult(WithFiles(member, seen, deadline.Token)),
+            () => Task.FromResult(ReadDisk(member, seen.IsStopped, deadline.Token)),
             "; raise --command-timeout, or run etcdutl doctor",
             deadline.Token);
-        var ((ofLog, noLog), (ofDisk, noDisk)) = (await log, await disk);
-        var (whole, errors) = (ofDisk ?? seen, ofLog?.Errors ?? []);
-        return whole with
+        var (found, noLog) = await reading;
+
+        // Files that have changed since the log's last line, as in a restore, are not those that it is about.
+        var log = found is null || (seen.IsStopped && disk?.Changed > found.End?.AddSeconds(LastWriteSeconds))
+            ? LogErrors.None
+            : found;
+        var isStopped = seen.IsStopped && disk is not { IsInUse: true };
+        return seen with
         {
-            Ending = ofLog?.Ending,
-            Errors = errors,
-            Report = whole.IsStopped ? null : LogErrors.ReportOf(errors, TimeProvider.System.GetUtcNow()) with
+            MemberId = disk?.MemberId ?? "",
+            IsStopped = isStopped,
+            Files = isStopped ? disk?.Files : null,
+            Ending = log.Ending,
+            Errors = log.Errors,
+            Report = isStopped ? null : log.Report(TimeProvider.System.GetUtcNow()) with
             {
-                MemberId = whole.MemberId, FreeBytes = whole.Report?.FreeBytes,
+                MemberId = disk?.MemberId ?? "", FreeBytes = disk?.FreeBytes,
             },
             Unchecked = [.. seen.Unchecked, .. noLog, .. noDisk],
         };
@@ -87,7 +104,7 @@ public static class NodeObserver
         return null;
     }
 
-    private static NodeObservation WithFiles(NodeMember member, NodeObservation seen, CancellationToken deadline)
+    private static SeenDisk ReadDisk(NodeMember member, bool isStopped, CancellationToken deadline)
     {
         var (data, log) = (member.DataDirectory, member.WalDirectory);
         var tools = new OfflineTools(RealDisk.Instance)
@@ -99,24 +116,24 @@ public static class NodeObserver
         var user = member.Settings.User is { Length: > 0 } named ? named
             : member.Layout is NodeLayout.Rke2 or NodeLayout.Other ? ""
             : "0";
-        var files = seen.IsStopped ? DirectoryObserver.Observe(tools, data, log, user) : null;
+        var files = isStopped ? DirectoryObserver.Observe(tools, data, log, user) : null;
         bool Has(ObstacleKind kind) => files?.Obstacles.Any(one => one.Kind == kind) == true;
         if (Has(ObstacleKind.Unreadable) && !Environment.IsPrivilegedProcess)
         {
             throw new NodeException("this user may not read them; use sudo");
         }
 
-        return seen with
-        {
-            MemberId = StoredIdentity.Read(data, log)?.MemberId ?? "",
-            Report = new("", "") { FreeBytes = DirectoryObserver.FreeBytesOf(new(data, log is "" ? null : log)) },
-            IsStopped = seen.IsStopped && !Has(ObstacleKind.InUse),
-            Files = Has(ObstacleKind.InUse) ? null : files,
-        };
+        return new(
+            StoredIdentity.Read(data, log)?.MemberId ?? "",
+            DirectoryObserver.FreeBytesOf(new(data, log is "" ? null : log)),
+            files,
+            files?.Log is null ? null : DirectoryObserver.LastWriteOf(files),
+            Has(ObstacleKind.InUse));
     }
 
-    private static async Task<(NodeObservation? Seen, SkippedCheck[] Failure)> TryAsync(
-        string subject, Func<Task<NodeObservation>> look, string ifLate, CancellationToken deadline)
+    private static async Task<(T? Seen, SkippedCheck[] Failure)> TryAsync<T>(
+        string subject, Func<Task<T>> look, string ifLate, CancellationToken deadline)
+        where T : class
     {
         try
         {
@@ -130,4 +147,7 @@ public static class NodeObserver
             return (null, [new SkippedCheck(subject, reason)]);
         }
     }
+
+    private sealed record SeenDisk(
+        string MemberId, long? FreeBytes, DirectoryObservations? Files, DateTimeOffset? Changed, bool IsInUse);
 }

@@ -25,7 +25,7 @@ internal sealed class Fork(ClusterView cluster, List<AnsweringMember> few, List<
     public static bool IsAhead(AnsweringMember member, AnsweringMember other) =>
         member.FirstStatus.Revision > other.FirstStatus.Revision && member.Status.Revision > other.Status.Revision;
 
-    /// <summary>Saves both groups, and then gives the way to keep each. One that loses nothing comes first.</summary>
+    /// <summary>Saves both groups, and then gives the way to keep each. One that loses no key comes first.</summary>
     public Remedy[] Ways()
     {
         var (one, other) = (Newest(few), Newest(rest));
@@ -62,12 +62,13 @@ internal sealed class Fork(ClusterView cluster, List<AnsweringMember> few, List<
         $"The members' data differs: {Phrases.Subject(behind, "lacks", "lack")} the writes after revision "
         + $"{behind[0].Status.Revision} that {Phrases.Subject(ahead, "has", "have")}.";
 
-    private static string Condition(List<AnsweringMember> kept, List<AnsweringMember> lost) =>
+    private string Condition(List<AnsweringMember> kept, List<AnsweringMember> lost) =>
         $"If you keep the data of {Phrases.List(kept)}, you lose "
-        + (IsPartOf(lost, kept) ? "no write"
-            : IsPartOf(kept, lost) ? $"all writes from revision {kept[0].Status.Revision + 1} to "
-                + Newest(lost).Status.Revision
+        + (IsPartOf(lost, kept) ? $"no key that {Phrases.Subject(lost, "has", "have")}"
+            : IsPartOf(kept, lost) ? $"all writes after revision {kept[0].Status.Revision}"
             : $"the writes that only {Phrases.Subject(lost, "has", "have")}")
+        + (cluster.Members.Where(static one => one.Status is null).ToList() is [_, ..] unseen
+            ? $". {Phrases.List(unseen)} could not be asked, and may have more: keep every data directory" : "")
         + ". To do that";
 
     // A replaced member would get the leader's data, or a log without the keys.

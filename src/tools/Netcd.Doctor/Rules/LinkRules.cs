@@ -1,4 +1,3 @@
-using Netcd.Base;
 using Netcd.Doctor.Cluster;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
@@ -93,10 +92,10 @@ internal static class LinkRules
                     && member.Listed.ClientUrls.Select(EndpointText.Address)
                         .Contains(EndpointText.Address(member.Endpoint))));
 
-    // A container may publish only its client port, and a member that is to stay alone often has the default URL.
-    private static bool MayBeHidden(ClusterView cluster, MemberView member) => cluster.Members.Count == 1
-        && (member.Listed.PeerUrls.All(static url => url == FlagDefaults.PeerUrl)
-            || (member.UnlistedPeerPort is null && cluster.Local is null));
+    // A container may publish only its client port, and have a name that only other containers resolve.
+    private static bool MayBeHidden(ClusterView cluster, MemberView member) =>
+        cluster is { Members.Count: 1, Local: null }
+        && (member.UnlistedPeerPort is null || member.PeerPort?.Failure?.Text == "no such host");
 
     // If two members whose ports both fail are connected, at least one of the ports works for members.
     private static bool HasLinkToLike(ClusterView cluster, MemberView member) => cluster.Answering.Any(

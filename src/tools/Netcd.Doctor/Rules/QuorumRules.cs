@@ -35,7 +35,8 @@ internal static class QuorumRules
         if (cluster.Leader is { Seen.Proposals.Failure.Kind: not FailureKind.Denied, Member.HasQuorum: true } leader
             && leader.Seen.LocalReads is { Seconds.Count: > 3 })
         {
-            yield return new Finding("writes-stall", Severity.Critical, "Writes do not finish, although reads do.")
+            yield return new Finding(
+                "writes-stall", Severity.Critical, "Writes do not finish, although reads do, as when a disk hangs.")
             {
                 Evidence =
                     [$"The leader {leader} applied no request of this check: {leader.Seen.Proposals.Failure.Text}."],
@@ -82,7 +83,7 @@ internal static class QuorumRules
 
     private static string Symptom(AnsweringMember member) =>
         !member.Status.HasLeader ? $"{member} has no leader."
-        : member.Status.IsLearner ? $"The learner {member} names a leader, but that does not hear it."
+        : member.Status.IsLearner ? $"The learner {member} names a leader, but gets no entries."
         : member.Status.IsLeader ? $"{member} calls itself the leader, but could not confirm a read."
         : $"{member} names a leader, but could not confirm a read.";
 
@@ -152,15 +153,15 @@ internal static class QuorumRules
             : [new Remedy("Start the members that do not run."), Recover(cluster)],
     };
 
-    /// <summary>A learner confirms no reads, and never drops its leader. So the leader must have heard it.</summary>
+    /// <summary>A learner confirms no reads, and never drops its leader. So only its progress tells.</summary>
     public static bool IsCutOff(ClusterView cluster, AnsweringMember member) => !member.Member.HasQuorum
         && (!member.Status.HasLeader || member.FailsReads
             || (member.Status.IsLearner && cluster.Leader is { IsCalm: true } leader
                 && member.Status.SecondsAfter(member.FirstStatus) >= 1
                 && member.Status.CommittedIndex == member.FirstStatus.CommittedIndex
-                && (leader.BytesFrom(member.Member) is { } bytes
-                    ? bytes == 0
-                    : leader.Status.CommittedIndex > member.Status.CommittedIndex)));
+                && (leader.BytesFrom(member.Member) == 0 || (leader.Seen.Proposals?.Seconds.Count > 1
+                    && member.Status.CommittedIndex >= leader.FirstStatus.CommittedIndex
+                    && member.Status.CommittedIndex + 1 < leader.Status.CommittedIndex))));
 
     public static Remedy[] CheckPeers(ClusterView cluster, IReadOnlyList<MemberView> members) =>
     [

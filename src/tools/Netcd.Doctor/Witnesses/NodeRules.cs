@@ -23,15 +23,15 @@ internal static class NodeRules
         List<Finding> found = node.SuspendedProcess is { } id ? [Suspended(node, id)]
             : node.IsStopped ? Stopped(node, hasServed: cluster.Local?.Listed.ClientUrls.Count > 0) : [];
 
-        // The advice about files knows no endpoints.
-        Remedy Connected(Remedy step) => cluster.Answering.Count > 0 && step.Command?.Split(' ', 2) is [_, var rest]
-            && step.Command.StartsWith("etcdctl ", StringComparison.Ordinal)
-                ? step with { Command = cluster.Commands.For("").Etcdctl(rest, cluster.WorkingEndpoints) }
-                : step;
+        // The advice about files knows no endpoints. With --node, recover would take these files for a survivor's.
+        string? Connected(string? line) => cluster.Answering.Count > 0 && line?.Split(' ', 2) is ["etcdctl", var rest]
+            ? cluster.Commands.For("").Etcdctl(rest, cluster.WorkingEndpoints)
+                + (rest.StartsWith("recover", StringComparison.Ordinal) ? " --data-dir=" : "")
+            : line;
         return found.Select(one => one with
         {
             Severity = cluster.HasQuorum ? Severity.Warning : Severity.Critical,
-            Next = [.. one.Next.Select(Connected)],
+            Next = [.. one.Next.Select(step => step with { Command = Connected(step.Command) })],
         });
     }
 
@@ -41,15 +41,10 @@ internal static class NodeRules
 
     /// <summary>The errors of a member that runs, but serves no clients, as evidence.</summary>
     public static IEnumerable<string> Quotes(ClusterView cluster, string endpoint) =>
-        At(cluster, endpoint) is { IsStopped: false } node ? node.Errors.Select(Quote) : [];
+        At(cluster, endpoint) is { IsStopped: false } node ? Quotes(node, node.Ending) : [];
 
-    public static IEnumerable<RuleResult> Log(ClusterView cluster)
+    public static IEnumerable<RuleResult> Log(ClusterView cluster, NodeObservation node)
     {
-        if (cluster.Observations.Node is not { } node)
-        {
-            return [];
-        }
-
         // Every healthy member meets an error now and then.
         var errors = node.Errors.Where(one => one.Time >= cluster.Observations.Time.AddSeconds(-RecentSeconds)
             && (one.Count >= RepetitionsMin || cluster.Local is not { HasQuorum: true })).ToList();
@@ -62,14 +57,16 @@ internal static class NodeRules
         return errors.Count > 0 ? [note, .. node.Unchecked] : node.Unchecked;
     }
 
-    public static IEnumerable<string> Facts(Observations seen) => seen.Node is not { } node ? [] :
-    [
-        $"on this machine: {node.Name} {(node.IsStopped ? "does not run" : "runs")}"
-        + (node is { Files.Obstacles: [], Files.DatabaseProblems: [] } ? ", and its files are sound" : ""),
-    ];
+    public static IEnumerable<string> Facts(NodeObservation? node) =>
+        node is { Files: { Obstacles: [], DatabaseProblems: [] } }
+            ? [$"on this machine: {node.Name} does not run, and its files are sound"]
+            : [];
 
     private static NodeObservation? At(ClusterView cluster, string endpoint) => cluster.Observations.Node is { } node
         && (endpoint == node.Endpoint || endpoint == cluster.Local?.Endpoint) ? node : null;
+
+    private static IEnumerable<string> Quotes(NodeObservation node, MemberError? ending) =>
+        node.Errors.Append(ending).OfType<MemberError>().Select(Quote);
 
     private static string Quote(MemberError error) => $"Its log has \"{error.Text}\""
         + (error.Count > 1 ? $" {Phrases.Number(error.Count)} times" : "")
@@ -86,7 +83,7 @@ internal static class NodeRules
     private static List<Finding> Stopped(NodeObservation node, bool hasServed)
     {
         var ending = node.Ending ?? node.Files?.LastError;
-        string[] quotes = [.. node.Errors.Append(ending).OfType<MemberError>().Select(Quote), .. node.TakenPorts];
+        string[] quotes = [.. Quotes(node, ending), .. node.TakenPorts];
         List<Finding> ofFiles = node.Files is not { } files ? [] :
         [
             .. DirectoryDoctor.Obstacles(WithLog(files, ending?.Text ?? "", hasServed)).Select(one => one with
@@ -113,17 +110,17 @@ internal static class NodeRules
     private static DirectoryObservations WithLog(DirectoryObservations files, string ending, bool hasServed)
     {
         bool Says(string words) => ending.Contains(words, StringComparison.Ordinal);
-        var isEmpty = files.Obstacles is [{ Kind: ObstacleKind.NoData or ObstacleKind.MissingLog }]
-            && ObstacleRules.IsEmpty(files);
+        var obstacles = files.Obstacles;
+        if (obstacles is [{ Kind: ObstacleKind.NoData or ObstacleKind.MissingLog } gap] && ObstacleRules.IsEmpty(files))
+        {
+            obstacles = hasServed || Says("been bootstrapped") ? [gap with { Kind = ObstacleKind.MissingLog }] : [];
+        }
+
         return files with
         {
-            Started = Says("permanently removed") && files.Started is { } state ? state with { IsRemoved = true }
+            Started = files.Started is { } state && Says("permanently removed") ? state with { IsRemoved = true }
                 : files.Started,
-            Obstacles = Says("is out of range [lastIndex") ? [new(ObstacleKind.Outdated, ending)]
-                : !isEmpty ? files.Obstacles
-                : hasServed || Says("already been bootstrapped")
-                    ? [files.Obstacles[0] with { Kind = ObstacleKind.MissingLog }]
-                    : [],
+            Obstacles = Says($"lastIndex({files.Log?.Last.Index})") ? [new(ObstacleKind.Outdated, ending)] : obstacles,
         };
     }
 }

@@ -35,7 +35,7 @@ public static class DirectoryObserver
             }
 
             seen = seen with { Access = FileAccessCheck.Run(seen, number), FreeBytes = FreeBytesOf(seen) };
-            seen = seen with { LastError = LastErrorOf(seen, layout) };
+            seen = seen with { LastError = LastErrorOf(seen) };
 
             // A member that starts in the meantime waits for this lock, so all steps see the same files.
             using var held = LockWait.Run(tools.LockTimeout, () => Lock(disk, layout.Database));
@@ -55,18 +55,25 @@ public static class DirectoryObserver
     public static long? FreeBytesOf(DirectoryObservations seen) => new[] { seen.DataDirectory, seen.WalDirectory }
         .OfType<string>().Where(Directory.Exists).Min(static path => (long?)RealDisk.Instance.FreeBytes(path));
 
+    /// <summary>Returns when the member's log or database was last written.</summary>
+    public static DateTimeOffset LastWriteOf(DirectoryObservations seen)
+    {
+        var layout = new DataLayout(seen.DataDirectory, seen.WalDirectory);
+        var segments = Directory.Exists(layout.Wal) ? Directory.GetFiles(layout.Wal, "*.wal") : [];
+        return new DateTimeOffset(segments.Append(layout.Database).Max(File.GetLastWriteTimeUtc));
+    }
+
     private static string Absolute(string path) =>
         Path.TrimEndingDirectorySeparator(Path.GetFullPath(SystemPath.Of(path)));
 
     // The file keeps an error for good, so only one that is about as new as the data tells how the last run ended.
-    private static MemberError? LastErrorOf(DirectoryObservations seen, DataLayout layout)
+    private static MemberError? LastErrorOf(DirectoryObservations seen)
     {
         var file = new LastError(RealDisk.Instance, seen.DataDirectory);
-        var time = File.GetLastWriteTimeUtc(file.Path);
-        return file.Read() is { } text && Directory.Exists(layout.Wal) && Directory.GetFiles(layout.Wal, "*.wal")
-            .Append(layout.Database).All(path => File.GetLastWriteTimeUtc(path) <= time.AddSeconds(1))
-                ? new MemberError(SecretValues.HideIn(text), Time: new DateTimeOffset(time))
-                : null;
+        var time = new DateTimeOffset(File.GetLastWriteTimeUtc(file.Path));
+        return file.Read() is { } text && LastWriteOf(seen) <= time.AddSeconds(1)
+            ? new MemberError(SecretValues.HideIn(text), Time: time)
+            : null;
     }
 
     private static IDiskFile? Lock(TrialDisk disk, string database)

@@ -23,8 +23,8 @@ public sealed class EvidenceRuleTests
     }
 
     [Theory]
-    [InlineData(10, 40, true, "m3 lacks the writes after revision 10", "m1 and m2, you lose no write", "m3, you lose all writes from revision 11 to 40")]
-    [InlineData(40, 10, true, "m1 and m2 lack the writes after revision 10", "m3, you lose no write", "m1 and m2, you lose all writes from revision 11 to 40")]
+    [InlineData(10, 40, true, "m3 lacks the writes after revision 10", "m1 and m2, you lose no key that m3 has", "m3, you lose all writes after revision 10")]
+    [InlineData(40, 10, true, "m1 and m2 lack the writes after revision 10", "m3, you lose no key that m1 and m2 have", "m1 and m2, you lose all writes after revision 10")]
     [InlineData(10, 40, false, "data of m3 differs", "m1 and m2, you lose the writes that only m3 has", "m3, you lose the writes that only m1 and m2 have")]
     [InlineData(40, 10, false, "data of m3 differs", "m1 and m2, you lose the writes that only m3 has", "m3, you lose the writes that only m1 and m2 have")]
     public void Members_at_different_revisions_get_both_ways_with_what_each_loses(
@@ -44,6 +44,49 @@ public sealed class EvidenceRuleTests
         Assert.Matches(
             "^(.* snapshot save .*\n){2}etcdutl diff (?=[^$]* member replace 61f97220ab052a12)(?=([^$]*etcdutl restore .* --from=61f97220ab052a12){3})",
             string.Join('\n', finding.Next.Select(step => step.Command)));
+    }
+
+    [Fact]
+    public void No_way_is_called_safe_while_a_member_with_more_may_be_down()
+    {
+        _cluster.Change(1, status => status with { Revision = 10 });
+        _cluster.Change(2, status => status with { Revision = 40 });
+        _cluster.Fail(3, Refused);
+
+        Assert.Equal(
+            2, _cluster.Judge().Findings[0].Next.Count(step => step.Text.Contains("m3 could not be asked, and may have more", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("no such host", "(peer-url)")] // Docker Compose, seen from its host.
+    [InlineData("no route to host", "peer-url")]
+    public void The_only_member_has_a_wrong_peer_URL_if_it_answers_at_another(string error, string rules)
+    {
+        var cluster = new ObservedCluster(1);
+        var listed = ObservedCluster.Listed(1) with { PeerUrls = ["https://old:2380"] };
+        cluster.List(listed);
+        cluster.Observations.PeerPorts =
+        [
+            new() { Url = "https://old:2380", Failure = new(FailureKind.NoRoute, error) },
+            new() { Url = "https://10.0.0.1:2380", ClusterId = "c1", Members = [listed] },
+        ];
+
+        Assert.Equal(rules, cluster.Broken());
+    }
+
+    [Theory]
+    [InlineData(0, "cut-off even-voters")]
+    [InlineData(8, "forgotten-learner even-voters")]
+    public void A_learner_is_not_to_be_promoted_unless_it_gets_the_requests_of_the_check(int entries, string rules)
+    {
+        var cluster = new ObservedCluster();
+        cluster.List([.. Enumerable.Range(1, 3).Select(n => ObservedCluster.Listed(n) with { IsLearner = n == 3 })]);
+        cluster.Change(3, status => status with { IsLearner = true });
+        (cluster[1].Proposals, cluster[3].QuorumReads) = (new TimedCalls([0.001, 0.001]), null);
+        cluster[1].Statuses[^1].CommittedIndex += 8;
+        cluster[3].Statuses[^1].CommittedIndex += entries;
+
+        Assert.Equal(rules, cluster.Broken());
     }
 
     [Fact]

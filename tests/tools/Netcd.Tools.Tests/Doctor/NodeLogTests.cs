@@ -1,6 +1,5 @@
 using Netcd.Commands.Nodes;
 using Netcd.Doctor.Observed;
-using Netcd.Doctor.Witnesses;
 using Netcd.Setup.Nodes;
 using Netcd.TestKit;
 
@@ -25,6 +24,8 @@ public sealed class NodeLogTests
     [InlineData("flag provided but not defined: -x", Start, Ready, Signal, "flag provided but not defined: -x", "Usage:")]
     [InlineData("failed to verify flags: too short", Start, """{"level":"warn","msg":"failed to verify flags","error":"too short"}""")]
     [InlineData("etcd.service: A process of this unit has been killed by the OOM killer.", Start, Ready, "etcd.service: A process of this unit has been killed by the OOM killer.")]
+    [InlineData("error verifying flags, too short", "2030-05-06 07:08:00.1 C | etcdmain: old", "2030-05-06 07:08:00.2 E | etcdmain: error verifying flags, too short")]
+    [InlineData("new", "2030-05-06 07:08:00.1 C | etcdmain: old", "2030-05-06 07:09:00.1 C | etcdmain: new")]
     [InlineData(null, Start, Fatal, Start, Ready)]
     [InlineData(null, Start, Ready, Signal, Fatal)]
     [InlineData(null, "{", "{\"level\":7}", "[1]", "\0\0", "{\"msg\":\"\\ud800\"}")]
@@ -60,6 +61,33 @@ public sealed class NodeLogTests
         Assert.DoesNotContain("hunter2", (seen.Ending ?? Assert.Single(seen.Errors)).Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("07:00", null)]
+    [InlineData("09:00", "flag provided but not defined: -x")]
+    public void Standard_error_and_a_file_are_read_in_the_order_of_time(string time, string? ending) => Assert.Equal(
+        ending, LogErrors.Of($"{Start}\n{Ready}", $"2030-05-06T{time}:00Z stderr F flag provided but not defined: -x").Ending?.Text);
+
+    [Fact]
+    public void The_time_of_the_runtime_counts_because_that_of_etcd_3_4_has_no_zone() => Assert.Equal(
+        ObservedCluster.Now, Read("2030-05-06T09:08:09+02:00 stderr F 2030-05-06 01:02:03.4 C | etcdmain: no").Ending?.Time);
+
+    [Fact]
+    public void The_journal_has_the_level_and_the_time_of_etcd_3_4()
+    {
+        static string Record(int priority, string text) =>
+            $$"""{"__REALTIME_TIMESTAMP":"{{ObservedCluster.Now.ToUnixTimeMilliseconds()}}000","PRIORITY":"{{priority}}","MESSAGE":"{{text}}"}""";
+
+        var log = Read(NodeLog.FromJournal(string.Join(
+            '\n', Record(6, "etcd Version: 3.4.23"), """{"MESSAGE":[1,2]}""", Record(3, "publish error"), Record(2, "bad cipher"), "")));
+
+        Assert.Equal(new MemberError("bad cipher", "", ObservedCluster.Now), log.Ending);
+        Assert.Equal("publish error", Assert.Single(log.Errors).Text);
+    }
+
+    [Fact]
+    public void An_error_is_counted_anew_after_a_pause() => Assert.Equal(
+        1, Assert.Single(Read([.. Enumerable.Range(10, 20).Select(n => $"2030-05-06 07:{n}:00.1 I | embed: rejected connection")]).Errors).Count);
+
     [Fact]
     public void A_long_error_is_cut() => Assert.Equal(403, Read($"panic: {new string('x', 1_000_000)}").Ending!.Text.Length);
 
@@ -81,5 +109,5 @@ public sealed class NodeLogTests
         Assert.Equal(files[1..3].Select(one => root.File($"kube-system_{one}")), NodeLog.OfPod(member, root.Path));
     }
 
-    private static NodeObservation Read(params string[] lines) => LogErrors.Of(string.Join('\n', lines), new("m1", ""));
+    private static LogErrors Read(params string[] lines) => LogErrors.Of(string.Join('\n', lines));
 }

@@ -70,7 +70,8 @@ public sealed class NodeRuleTests
 
     [Theory]
     [InlineData("server error: the member has been permanently removed from the cluster", "removed")]
-    [InlineData("tocommit(15) is out of range [lastIndex(11)]. Was the raft log corrupted, truncated, or lost?", "lost-entries")]
+    [InlineData("tocommit(15) is out of range [lastIndex(12)]. Was the raft log corrupted, truncated, or lost?", "lost-entries")]
+    [InlineData("tocommit(15) is out of range [lastIndex(0)]", "not-running")] // The right disk has been mounted since.
     public void The_log_tells_what_sound_files_do_not(string ending, string rule)
     {
         Stop(Sound);
@@ -102,12 +103,11 @@ public sealed class NodeRuleTests
     }
 
     [Theory]
-    [InlineData("rejected connection on peer endpoint: x509: unknown authority", 2, "")] // An earlier check.
-    [InlineData("rejected connection on peer endpoint: x509: unknown authority", 50, "peer-certificate (log-errors)")]
-    [InlineData("rejected connection on client endpoint: x509: certificate has expired", 50, "(log-errors)")]
-    public void Single_refusals_and_those_of_clients_say_nothing_about_peers(string text, int count, string rules)
+    [InlineData(2, "")]
+    [InlineData(50, "(log-errors)")]
+    public void Rejected_connections_say_nothing_about_peers_because_they_may_be_those_of_earlier_checks(int count, string rules)
     {
-        Log(new(text, "", ObservedCluster.Now, count));
+        Log(new("rejected connection on peer endpoint: x509: unknown authority", "", ObservedCluster.Now, count));
 
         Assert.Equal(rules, _cluster.Broken());
     }
@@ -138,7 +138,7 @@ public sealed class NodeRuleTests
     }
 
     private void Log(MemberError error) =>
-        (_node.Errors, _node.Report) = ([error], LogErrors.ReportOf([error], ObservedCluster.Now) with { MemberId = "a3" });
+        (_node.Errors, _node.Report) = ([error], new LogErrors(null, [error], null).Report(ObservedCluster.Now) with { MemberId = "a3" });
 
     private void Stop(DirectoryObservations files)
     {

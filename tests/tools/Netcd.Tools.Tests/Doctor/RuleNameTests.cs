@@ -10,7 +10,7 @@ public sealed partial class RuleNameTests
     // Texts of the rules that look like names.
     private static readonly string[] Words =
     [
-        "abstaining", "action", "du", "joining", "quarantined", "serving", "prefix", "rule",
+        "abstaining", "action", "du", "etcdctl", "joining", "quarantined", "serving", "prefix", "rule",
         "advertise", "advertises", "are", "backups", "ca", "database", "defrag", "do", "doctor", "does", "expired", "file", "has",
         "have", "http", "https", "is", "key", "kind", "lack", "lacks", "learner", "list", "lists", "log", "need", "needs", "next", "quorum",
         "reason", "reclaim", "recover", "refuse", "refuses", "revision", "run", "runs", "salvage", "secret", "serial", "subject", "take", "takes",
