@@ -73,10 +73,9 @@ public static class ClusterDoctor
         Observations observations, CommandText commands, IReadOnlyCollection<string>? accepted = null)
     {
         var cluster = new ClusterView(observations, commands);
-        var facts = cluster.Members.Select(Describe).Concat(NodeRules.Facts(observations.Node));
         return new Diagnosis(Rules.SelectMany(rule => rule(cluster)), Healthy(cluster), accepted)
         {
-            Facts = [.. facts, .. ClientFacts.Busiest(cluster)],
+            Facts = [.. cluster.Members.Select(Describe), .. ClientFacts.Busiest(cluster)],
         }.Fit(commands.Control);
     }
 

@@ -24,13 +24,17 @@ public sealed partial class SecondClusterTests
         await third.OkAsync($"etcdutl node stop --node={cluster.MainFile}");
         await first.UntilAsync($"{ctl} get kept");
 
-        var next = await NextAsync(first, $"{ctl} doctor");
+        var steps = await NextAsync(first, $"{ctl} doctor");
+        var next = steps.Skip(1).ToList();
+        Assert.Equal($"etcdctl doctor --node={cluster.MainFile}", steps[0]);
+        Assert.Contains("cp3 does not answer.", (await third.RunAsync(steps[0])).Output, StringComparison.Ordinal);
         Assert.Contains("\"msg\"", await third.OkAsync(next[0]), StringComparison.Ordinal);
         await PasteAsync(cluster, "cp3", next[1]);
         await third.UntilAsync($"{ctl} get kept");
 
         // It fails again, and has lost its log this time.
         await third.OkAsync($"etcdutl node stop --node={cluster.MainFile}; rm /var/lib/etcd/member/wal/*");
+        Assert.Contains("[missing-log] cp3 does not run.", (await third.RunAsync(steps[0])).Output, StringComparison.Ordinal);
         Assert.Contains("[missing-log]", (await third.RunAsync(next[2])).Output, StringComparison.Ordinal);
         Assert.Contains("has no log", (await third.RunAsync(next[1])).Error, StringComparison.Ordinal);
         await first.UntilAsync($"{ctl} get kept");
@@ -99,7 +103,7 @@ public sealed partial class SecondClusterTests
         var before = await third.OkAsync($"cat {string.Join(' ', files)}");
         var choices = StepsOf((await third.RunAsync("etcdutl node stop")).Error);
         await Task.WhenAll(choices.Select(one => third.OkAsync(one.Command)));
-        var starts = await Task.WhenAll(files.Select(async file => (await NextAsync(cluster["cp1"], $"etcdctl --node={file} doctor"))[1]));
+        var starts = await Task.WhenAll(files.Select(async file => (await NextAsync(cluster["cp1"], $"etcdctl --node={file} doctor"))[2]));
 
         Assert.Equal("etcd.yaml\n", await third.OkAsync($"{starts[0]} > /dev/null; ls /etc/kubernetes/manifests"));
         Assert.Equal(before, await third.OkAsync($"{starts[1]} > /dev/null; cat {string.Join(' ', files)}"));

@@ -92,6 +92,28 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         Assert.Contains(", a, https://127.0.0.9:8, ", (await cluster.CtlAsync("member", "list")).Success, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData('a', "its peer URLs stay")]
+    [InlineData('b', "b was recovered, but the chosen member is a")]
+    public async Task A_waiting_recovery_notices_the_wrong_peer_URL_and_the_wrong_member_at_the_right_one(char recovered, string refusal)
+    {
+        const string Moved = "--peer-urls=https://127.0.0.9:7";
+        await using var cluster = new FolderCluster(ServerKind.Netcd);
+        await cluster.InitAsync("abc");
+        var urls = (await cluster.CtlAsync("member", "list")).Success.Split('\n').Select(line => line.Split(", "));
+        await cluster.KillAsync("bc");
+        var taken = await cluster.CtlAsync("recover", $"--peer-urls={urls.First(row => row[2] == "b")[3]}");
+        Assert.Contains("has the URL of b, which is to be added back", taken.Error, StringComparison.Ordinal);
+        await using var guide = cluster.Guide("recover", "--yes", "--add=none", Moved);
+        await guide.WaitForAsync("Stop a now");
+        await cluster.KillAsync("a");
+
+        _ = (await cluster.RecoverAsync(recovered, recovered == 'a' ? ["--yes"] : ["--yes", Moved])).Success;
+        await cluster.StartAsync($"{recovered}");
+
+        await guide.WaitForAsync(refusal);
+    }
+
     [Fact]
     public async Task An_interrupted_recovery_keeps_its_choice_and_its_former_members()
     {

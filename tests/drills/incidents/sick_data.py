@@ -18,8 +18,9 @@ REPAIRED = "repaired the database"
 def restore(checkup, machine, backup, *flags):
     founders = ",".join(f"{one}={one.peer_url}" for one in checkup.machines)
     need(Command(checkup.stage, " ".join([
-        f"etcdutl snapshot restore {backup} --data-dir={machine.data} --name={machine} --initial-cluster={founders}",
-        f"--initial-advertise-peer-urls={machine.peer_url}", *flags])).succeeds(), "restore")
+        f"etcdutl snapshot restore {backup} --data-dir={machine.data} --name={machine.name}",
+        f"--initial-cluster={founders} --initial-advertise-peer-urls={machine.peer_url}", *flags])).succeeds(),
+        "restore")
 
 
 @incident("m-1 and m-2 lack the writes", rule="unequal-data", server="go", layouts=("kubeadm", "http-port"),

@@ -2,6 +2,7 @@
 import signal
 import socket
 import time
+from types import SimpleNamespace
 
 from incident import EVERYTHING, all_but, incident
 from incidents.sick_data import restore
@@ -52,15 +53,17 @@ def suspended(checkup):
 
 @incident("^Nothing listens", rule="unreachable")
 def restored_after_removal(checkup):
-    """Its log still ends with the removal, but that was of other files."""
+    """Its log still ends with the removal, although the files that were moved into place are older."""
     member, backup = checkup.victim, checkup.stage.root / "backup.db"
     need(checkup.stage.ask(checkup.leader, "snapshot", "save", backup, seconds=20), "save a backup")
+    side = SimpleNamespace(name=member.name, peer_url=member.peer_url, data=member.data.with_suffix(".new"))
+    restore(checkup, side, backup)
     change_members(checkup, "remove", id_of(checkup, member))
     need(until(lambda: not member.runs and logged(member, "permanently removed"), 20), "make the member exit")
     time.sleep(4)
     for one in checkup.machines:
         one.wipe()
-    restore(checkup, member, backup)
+    side.data.rename(member.data)
     look(checkup)
     checkup.skips = "."
 

@@ -43,6 +43,17 @@ internal static class FileStatus
             : Missing;
     }
 
+    /// <summary>The second in which a file was last changed or renamed (STATX_CTIME); null if unknown.</summary>
+    internal static DateTimeOffset? ChangeTimeOf(string path)
+    {
+        const int SecondsOffset = 96;
+        Span<byte> status = stackalloc byte[256];
+        return NativeCalls.AreOn
+            && NativeMethods.Status(NativeMethods.CurrentDirectory, path, 0, 0x80, ref status[0]) == 0
+                ? DateTimeOffset.FromUnixTimeSeconds(BitConverter.ToInt64(status[SecondsOffset..]))
+                : null;
+    }
+
     /// <summary>Whether a path leads to an open file; true also if the system does not say.</summary>
     internal static bool IsAt(int descriptor, string path)
     {

@@ -4,6 +4,7 @@ using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Disk;
 using Netcd.Doctor.Observed;
+using Netcd.Doctor.Results;
 using Netcd.Doctor.Survivors;
 using Netcd.Offline;
 using Netcd.Offline.Backups;
@@ -39,6 +40,18 @@ public sealed class RecoveryWork(Invocation invocation, string dataDirectory, st
     /// <summary>Returns the member with the peer URLs that it has after the recovery.</summary>
     public static ListedMember Moved(Invocation invocation, ListedMember member) =>
         NewPeerUrls(invocation) is [_, ..] urls ? member with { PeerUrls = urls } : member;
+
+    /// <summary>Ends the command if it names other peer URLs than a member that is recovered already has.</summary>
+    public static void RequirePeerUrls(Invocation invocation, ListedMember member, CommandText commands) => Refuse(
+        Moved(invocation, member).PeerUrls.SequenceEqual(member.PeerUrls) ? null : new Objection(
+            $"{member.Name} is the only voter already, so its peer URLs stay",
+            new Remedy(
+                "When it runs, change them. Then repeat your command:",
+                commands.Etcdctl($"member update {member.Id}{Repeat(invocation, [], PeerUrls)}"))));
+
+    /// <summary>Whether the recovered member takes a peer URL of this former one.</summary>
+    public static bool TakesUrlOf(Invocation invocation, ListedMember other) =>
+        NewPeerUrls(invocation).Intersect(other.PeerUrls, StringComparer.Ordinal).Any();
 
     /// <summary>Says in a plan where the recovered member is reached.</summary>
     public static string PlanOfUrls(Invocation invocation, ListedMember member) =>

@@ -1,5 +1,6 @@
 using Netcd.CommandLine;
 using Netcd.Disk;
+using Netcd.Disk.Unsafe;
 using Netcd.Doctor.Results;
 using Netcd.Doctor.Stopped;
 using Netcd.Doctor.Witnesses;
@@ -47,7 +48,7 @@ public static class NodeObserver
             deadline.Token);
         var (found, noLog) = await reading;
 
-        // Files that have changed since the log's last line, as in a restore, are not those that it is about.
+        // Files that were written or moved here after the log's last line are not those that it is about.
         var log = found is null || (seen.IsStopped && disk?.Changed > found.End?.AddSeconds(LastWriteSeconds))
             ? LogErrors.None
             : found;
@@ -127,7 +128,8 @@ public static class NodeObserver
             StoredIdentity.Read(data, log)?.MemberId ?? "",
             DirectoryObserver.FreeBytesOf(new(data, log is "" ? null : log)),
             files,
-            files?.Log is null ? null : DirectoryObserver.LastWriteOf(files),
+            files?.Log is null ? null : new[] { data, $"{data}/member" }.Select(FileIdentity.Since)
+                .Append(DirectoryObserver.LastWriteOf(files)).Max(),
             Has(ObstacleKind.InUse));
     }
 

@@ -13,8 +13,14 @@ internal static class Advice
     /// <summary>Takes members or endpoints, and leaves out the one on whose machine the check has run.</summary>
     public static Remedy[] OnNode(ClusterView cluster, IEnumerable<object> members) =>
         Phrases.List(members.Except([cluster.Local, cluster.Observations.Node?.Endpoint])) is [_, ..] names
-            ? [new($"On the machine of {names}, examine the member's process, files and log.", "etcdctl doctor --node")]
+            ? [new($"On the machine of {names}, examine the member's process, files and log.", "etcdctl doctor "
+                + (cluster.Commands.Flags is [var flag, ..] && flag.StartsWith("--node=", StringComparison.Ordinal)
+                    ? CommandText.Quote(flag) : "--node"))]
             : [];
+
+    public static Remedy JudgeFiles(ClusterView cluster, IReadOnlyList<MemberView> members) => new Remedy(
+        $"If {Phrases.List(members)} ends again at once, stop it, and examine its data directory on its machine.",
+        "etcdutl doctor --data-dir=DIR").Stops(cluster, members);
 
     public static Remedy Stops(this Remedy step, ClusterView cluster, params IEnumerable<MemberView> members) =>
         step.Stops(cluster.ClusterId, members.Select(static one => one.Listed));

@@ -45,6 +45,8 @@ internal static class MembershipRules
                 + $"{Phrases.Duration(member.Status.SecondsAfter(ahead.FirstStatus))} before.",
                 .. member.Metric(MetricNames.Defragmenting) > 0
                     ? [$"{member} is defragmenting."]
+                    : cluster.Leader is { } leader && leader != member && leader.BytesFrom(member.Member) == 0
+                    ? [$"{member} is cut off: the leader does not hear it."]
                     : Array.Empty<string>(),
                 $"While it was watched, it applied "
                 + $"{Phrases.Number(member.Status.AppliedIndex - member.FirstStatus.AppliedIndex)} and the cluster "

@@ -159,8 +159,8 @@ internal static class QuorumRules
             || (member.Status.IsLearner && cluster.Leader is { IsCalm: true } leader
                 && member.Status.SecondsAfter(member.FirstStatus) >= 1
                 && member.Status.CommittedIndex == member.FirstStatus.CommittedIndex
+                && member.Status.CommittedIndex >= leader.FirstStatus.CommittedIndex
                 && (leader.BytesFrom(member.Member) == 0 || (leader.Seen.Proposals?.Seconds.Count > 1
-                    && member.Status.CommittedIndex >= leader.FirstStatus.CommittedIndex
                     && member.Status.CommittedIndex + 1 < leader.Status.CommittedIndex))));
 
     public static Remedy[] CheckPeers(ClusterView cluster, IReadOnlyList<MemberView> members) =>

@@ -100,7 +100,8 @@ internal static class ReachRules
     /// <summary>Says why a member has no status.</summary>
     public static string Why(MemberView member) => member.Seen switch
     {
-        _ when member.Report is { Reason.Length: > 0 } report => WitnessRules.Quote(member, report),
+        _ when member.Report is { Reason.Length: > 0 } report
+            && (report.State != "joining" || member.PeerPort?.Failure != null) => WitnessRules.Quote(member, report),
         null when member.SharesUrls =>
             $"{member} was not reached through {Phrases.List(member.Listed.ClientUrls)}, and no member hears it.",
         null when member.Runs => $"{member} runs at {member.PeerPort?.Url}, but has not joined yet.",
@@ -181,6 +182,7 @@ internal static class ReachRules
                 members.Exists(static one => Hangs(one.Seen)) ? Advice.CheckDisk(names)
                     : run ? new("Check the way to the peer ports of the others, and the peer certificates.")
                     : new Remedy($"Start {names} again.").Starts(cluster, members),
+                .. run ? [] : new[] { Advice.JudgeFiles(cluster, members) },
                 .. cluster.HasQuorum && !run && !isUnsure
                 && members.TrueForAll(static one => one.Listed.Name.Length > 0)
                     ? Advice.Replace(cluster, members, "Only if its machine or its data is gone")

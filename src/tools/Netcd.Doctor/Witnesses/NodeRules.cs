@@ -25,7 +25,8 @@ internal static class NodeRules
 
         // The advice about files knows no endpoints. With --node, recover would take these files for a survivor's.
         string? Connected(string? line) => cluster.Answering.Count > 0 && line?.Split(' ', 2) is ["etcdctl", var rest]
-            ? cluster.Commands.For("").Etcdctl(rest, cluster.WorkingEndpoints)
+            ? cluster.Commands.For(node.Files?.Log is null ? cluster.ClusterId : "")
+                .Etcdctl(rest.Replace("MEMBER_ID", cluster.Local?.Id ?? "MEMBER_ID"), cluster.WorkingEndpoints)
                 + (rest.StartsWith("recover", StringComparison.Ordinal) ? " --data-dir=" : "")
             : line;
         return found.Select(one => one with
@@ -56,11 +57,6 @@ internal static class NodeRules
         };
         return errors.Count > 0 ? [note, .. node.Unchecked] : node.Unchecked;
     }
-
-    public static IEnumerable<string> Facts(NodeObservation? node) =>
-        node is { Files: { Obstacles: [], DatabaseProblems: [] } }
-            ? [$"on this machine: {node.Name} does not run, and its files are sound"]
-            : [];
 
     private static NodeObservation? At(ClusterView cluster, string endpoint) => cluster.Observations.Node is { } node
         && (endpoint == node.Endpoint || endpoint == cluster.Local?.Endpoint) ? node : null;

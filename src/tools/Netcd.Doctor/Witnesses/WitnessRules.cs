@@ -51,26 +51,23 @@ internal static class WitnessRules
 
     /// <summary>The finding about a lost quorum names these members too.</summary>
     public static IEnumerable<RuleResult> Waiting(ClusterView cluster) =>
-        cluster.Witnesses.Where(one => one.Waits && !cluster.HasLostQuorum).ToList() is [_, ..] waiting
-            ?
+        from witness in cluster.Witnesses
+        where witness.Waits && !cluster.HasLostQuorum
+        group witness by cluster.HasQuorum into same
+        select new Finding(
+            same.Key ? "cut-off" : "no-quorum",
+            same.Key ? Severity.Warning : Severity.Critical,
+            same.Key ? $"{Phrases.Subject([.. same], "is", "are")} cut off from the leader."
+                : $"{Phrases.Subject([.. same], "runs, but waits", "run, but wait")} for a quorum.")
+        {
+            Evidence = [.. same.Select(static one => Quote(one, one.Report)), .. Quotes(cluster)],
+            Consequence = "After a start, a member serves clients only when it has reached a leader.",
+            Next =
             [
-                new Finding(
-                    cluster.HasQuorum ? "cut-off" : "no-quorum",
-                    cluster.HasQuorum ? Severity.Warning : Severity.Critical,
-                    cluster.HasQuorum
-                        ? $"{Phrases.Subject(waiting, "is", "are")} cut off from the leader."
-                        : $"{Phrases.Subject(waiting, "runs, but waits", "run, but wait")} for a quorum.")
-                {
-                    Evidence = [.. waiting.Select(static one => Quote(one, one.Report)), .. Quotes(cluster)],
-                    Consequence = "After a start, a member serves clients only when it has reached a leader.",
-                    Next =
-                    [
-                        new("Start the members that do not run. For the others, check the firewall and the peer URLs."),
-                        new("Then look again.", cluster.Etcdctl("doctor")),
-                    ],
-                },
-            ]
-            : [];
+                new("Start the members that do not run. For the others, check the firewall and the peer URLs."),
+                new("Then look again.", cluster.Etcdctl("doctor")),
+            ],
+        };
 
     public static IEnumerable<RuleResult> FullDisks(ClusterView cluster)
     {

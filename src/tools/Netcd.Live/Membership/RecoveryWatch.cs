@@ -41,14 +41,14 @@ public sealed class RecoveryWatch(
     /// <summary>Returns null if the chosen member is in the recovered cluster.</summary>
     /// <param name="roll">The recovered cluster.</param>
     /// <param name="flags">The flags of <c>etcdutl recover</c> for the chosen member.</param>
-    public Objection? FindWrongMember(MemberRoll roll, string flags)
+    /// <param name="peerUrls">The peer URLs that it was to have after the recovery.</param>
+    public Objection? FindWrongMember(MemberRoll roll, string flags, IReadOnlyList<string> peerUrls)
     {
-        var chosen = new NewMember(Chosen.Listed.Name, Chosen.Listed.PeerUrls);
-
-        // The recovery may have given it another peer URL.
-        var isUnique = former.Count(one => one.Name == chosen.Name) == 1;
-        if (!Chosen.IsListed || roll.Voters.Count > 1
-            || roll.Voters.Any(one => one.SharesUrlWith(chosen) || (isUnique && one.Listed.Name == chosen.Name)))
+        // A member may get another name or another URL, so a name of exactly one former member tells most.
+        bool IsChosen(PolledMember voter) => former.Where(one => one.Name == voter.Listed.Name).ToList() is [var named]
+            ? named.Id == choice.MemberId
+            : voter.SharesUrlWith(new NewMember(Chosen.Listed.Name, peerUrls));
+        if (!Chosen.IsListed || roll.Voters.Count > 1 || roll.Voters.Any(IsChosen))
         {
             return null;
         }

@@ -103,17 +103,7 @@ internal static class OfflineRecoverCommand
             RecoveryWork.Refuse(DirectoryRules.FindMismatch(choice, files.Before ?? files.Log));
         }
 
-        var listed = files.Log.Self.Listed;
-        if (!RecoveryWork.Moved(invocation, listed).PeerUrls.SequenceEqual(listed.PeerUrls))
-        {
-            RecoveryWork.Refuse(new Objection(
-                $"{files.Log.Self} is the only voter already, so its peer URLs stay",
-                new Remedy(
-                    "Start it, and then change them:",
-                    CommandText.Plain.For(files.Log.ClusterId).Etcdctl(
-                        $"member update {listed.Id}{RecoveryWork.Repeat(invocation, [], RecoveryWork.PeerUrls)}"))));
-        }
-
+        RecoveryWork.RequirePeerUrls(invocation, files.Log.Self.Listed, CommandText.Plain.For(files.Log.ClusterId));
         if (files.Before is not { } before)
         {
             console.Say($"{files.Log.Self} {Done} Start it with its usual settings.");
@@ -169,6 +159,7 @@ internal static class OfflineRecoverCommand
             + $"Start {self} with its usual settings, without --force-new-cluster. If etcdctl recover is waiting, it "
             + "then adds the others back. Otherwise add them one at a time:",
             others.OrderBy(static one => one.IsLearner).ThenBy(static one => one.Name, StringComparer.Ordinal)
+                .Select(one => RecoveryWork.TakesUrlOf(invocation, one) ? one with { PeerUrls = ["PEER_URL"] } : one)
                 .Select(one => commands.For(log.ClusterId).Etcdctl(CommandText.MemberAdd(one)))
                 .Select(line => node?.Control.Pasted(line) ?? line));
         console.Show(node?.ToStartRecovered(log.ClusterId, RecoveryWork.Moved(invocation, self.Listed)) ?? []);

@@ -30,7 +30,6 @@ public sealed class NodeRuleTests
         Stop(Sound);
 
         Assert.DoesNotContain(_cluster.Expect(Severity.Warning, "unreachable").Next, step => step.Command == "etcdctl doctor --node");
-        Assert.Contains("on this machine: m3 does not run, and its files are sound", _cluster.Judge().Facts);
     }
 
     [Fact]

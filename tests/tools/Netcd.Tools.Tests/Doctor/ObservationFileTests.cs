@@ -44,6 +44,17 @@ public sealed class ObservationFileTests
     }
 
     [Fact]
+    public void A_file_from_a_node_gives_advice_for_the_member_whose_log_no_longer_tells_its_ID()
+    {
+        var observations = ObservationFile.Read(File.ReadAllBytes(Fixtures.Path("doctor/observations-1-node.json")));
+
+        var finding = Assert.Single(ClusterDoctor.Judge(observations, CommandText.Plain).Findings);
+
+        Assert.Equal("damaged-log", finding.Rule);
+        Assert.Matches(" member replace cc4a03f30001902d --expect-cluster=[0-9a-f]+$", finding.Next[0].Command);
+    }
+
+    [Fact]
     public void A_file_that_an_editor_saved_in_another_encoding_opens()
     {
         var text = Encoding.UTF8.GetString(ObservedCluster.SavedFile).ReplaceLineEndings("\r\n");
@@ -53,16 +64,19 @@ public sealed class ObservationFileTests
             encoding => Assert.Equal(3, ObservationFile.Read([.. encoding.Preamble, .. encoding.GetBytes(text)]).Endpoints.Count));
     }
 
-    [Fact]
-    public void Any_changed_file_is_refused_or_judged()
+    [Theory]
+    [InlineData("etcd")]
+    [InlineData("node")]
+    public void Any_changed_file_is_refused_or_judged(string fixture)
     {
+        var saved = File.ReadAllBytes(Fixtures.Path($"doctor/observations-1-{fixture}.json"));
         string[] values = ["null", "0", "-1", "1e300", "9223372036854775807", "true", "false", "\"\"", "\"x\"", "[]", "{}"];
         string[] failures = [.. Enum.GetNames<FailureKind>().Select(kind => $$"""{"kind":"{{kind}}","text":"x"}""")];
         var judged = 0;
         for (var seed = 0; seed < 1500; seed++)
         {
             var random = new Random(seed);
-            var root = JsonNode.Parse(ObservedCluster.SavedFile)!;
+            var root = JsonNode.Parse(saved)!;
             for (var change = random.Next(1, 4); change > 0; change--)
             {
                 var parent = random.GetItems([.. ObjectsIn(root)], 1)[0];
@@ -70,6 +84,10 @@ public sealed class ObservationFileTests
                     ? ("failure", failures[random.Next(failures.Length)])
                     : (parent.ElementAt(random.Next(parent.Count)).Key, values[random.Next(values.Length)]);
                 parent[name] = JsonNode.Parse(parent[name] is JsonArray && random.Next(2) == 0 ? "[]" : value);
+                if (random.Next(8) == 0)
+                {
+                    parent.Remove(name);
+                }
             }
 
             Observations? read = null;

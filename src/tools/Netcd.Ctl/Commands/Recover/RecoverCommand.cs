@@ -285,16 +285,23 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
         var rolls = new List<MemberRoll>();
         await session.WaitAsync(async cancellation => rolls.Add(await watch.AwaitQuorumAsync(cancellation)));
         var roll = rolls[0];
+        var (isGivenUp, urls) = (IsGivenUp(watch.Chosen), RecoveryWork.Moved(invocation, watch.Chosen.Listed).PeerUrls);
         RecoveryWork.Refuse(
             watch.FindFormerQuorum(roll)
-            ?? (IsGivenUp(watch.Chosen) ? null : watch.FindWrongMember(roll, OfflineFlags(choice))));
+            ?? (isGivenUp ? null : watch.FindWrongMember(roll, OfflineFlags(choice), urls)));
+        if (roll.Voters is [var only])
+        {
+            RecoveryWork.RequirePeerUrls(
+                invocation, new($"{only.Id:x}", only.Listed.Name, only.Listed.PeerURLs, [], false), Advice.Commands);
+        }
+
         session.Changes.Guard = async cancellation =>
             RecoveryWork.Refuse(await watch.FindSecondClusterAsync(roll, Console.Say, cancellation));
         await session.WaitAsync(session.Changes.Guard);
         Console.Say($"The cluster has a quorum again, with {string.Join(", ", roll.Voters)}.");
 
         // A member that votes already may have got another name or URL since.
-        var joiners = Joiners(former, "")
+        var joiners = Joiners(former, isGivenUp ? "" : choice.MemberId)
             .Where(one => !roll.Voters.Any(voter => voter.Listed.Name == one.Name || voter.SharesUrlWith(one)));
         var plan = ChangePlan.Join(roll, [.. joiners.OrderByDescending(one => roll.Find(one) is not null)]);
         await (needsConsent
@@ -315,6 +322,13 @@ internal sealed class RecoverCommand(Invocation invocation, MemberSession sessio
                 _ => named.Find(one => one.Name == item)
                     ?? throw Arguments.Bad(VisibleText.Of($"--{Add}: no former member is named {item}")),
             });
+        if (chosen.FirstOrDefault(one => one.Id != exceptId && RecoveryWork.TakesUrlOf(invocation, one)) is { } taken)
+        {
+            throw Arguments.Bad(VisibleText.Of(
+                $"--{RecoveryWork.PeerUrls} has the URL of {taken.Name}, which is to be added back. Give that member "
+                + $"another in --{Add}, as {taken.Name}=PEER_URL, or leave it out there"));
+        }
+
         return
         [
             .. chosen.Where(one => one.Id != exceptId).DistinctBy(static one => one.Name)
