@@ -10,6 +10,6 @@ public sealed class DoctorDrillTests
     public Task Doctor_names_each_cause_and_all_of_its_advice_runs()
     {
         Needs.Programs("nft", "strace", "haproxy", "openssl", "prlimit");
-        return Drill.RunAsync("--seeds=sick/@all,healthy/@all,public/,further/", "--complete", "--parallel=4");
+        return Drill.RunAsync("--seeds=sick/@all,healthy/@all,public/,further/,varied/1002..1003,varied/1006", "--complete", "--parallel=4");
     }
 }

@@ -162,7 +162,8 @@ def damaged_value_of_the_only_member(checkup):
     checkup.restart(member)
 
 
-@incident("m-2", rule="foreign-member", server="go", layouts=("kubeadm", "http-port"), is_cured=True, varies=EVERYTHING)
+@incident("cluster ID", rule="foreign-member", server="go", layouts=("kubeadm", "http-port"), is_cured=True,
+          varies=EVERYTHING)
 def foreign_cluster_id(checkup):
     """One member was restored with another token."""
     member, backup = checkup.machines[2], checkup.stage.root / "backup.db"
