@@ -22,17 +22,14 @@ public sealed class FailingDeviceTests
         await using var cluster = await StartAsync(disk, members: 1);
         var member = cluster.Members[0];
 
+        // If the device fails during the zeroing ahead of the log, ext4 damages its own records of the file, and no
+        // program can read it. The member reserves the next segment when the zeroing is done.
+        await EtcdCluster.UntilAsync("the next segment is not reserved", () => Task.FromResult(
+            new DirectoryInfo($"{disk.Root}/data/member/wal").GetFiles("*.tmp").Any(file => file.Length >= 64_000_000)));
         await disk.FailFromAsync(Segment);
         Assert.NotEqual(0, (await cluster.Ctl().RunAsync("put", "refused", new string('v', 40_000))).ExitCode);
         Assert.NotEqual(0, await member.Server.WaitForExitAsync());
         await disk.RecoverAsync();
-
-        // If the failure meets the zeroing ahead of the log, ext4 may let no program read the file until a reboot.
-        if ((await ProcessRunner.RunAsync("cksum", [$"{disk.Root}/{Segment}"])).ExitCode != 0)
-        {
-            await disk.RebootAsync();
-        }
-
         await member.StartAsync();
         await member.Client.PutAsync("later", "acknowledged");
         await member.StopAsync();

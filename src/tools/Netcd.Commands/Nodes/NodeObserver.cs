@@ -62,7 +62,8 @@ public static class NodeObserver
             Errors = log.Errors,
             Report = isStopped ? null : log.Report(TimeProvider.System.GetUtcNow()) with
             {
-                MemberId = disk?.MemberId ?? "", FreeBytes = disk?.FreeBytes,
+                MemberId = disk?.MemberId ?? "",
+                FreeBytes = disk?.FreeBytes,
             },
             Unchecked = [.. seen.Unchecked, .. noLog, .. noDisk],
         };

@@ -73,8 +73,8 @@ internal static class WitnessRules
     {
         var full = cluster.Witnesses.Where(static one => one.Report.FreeBytes < MachineRules.SegmentBytes).ToList();
         var isSpare = cluster.Working - full.Count(static one => one.Member?.HasQuorum == true) >= cluster.Quorum;
-        return full.Select(one => MachineRules.Full($"{one}", one.Report.FreeBytes ?? 0, "")
-            with { Severity = isSpare ? Severity.Warning : Severity.Critical });
+        var level = isSpare ? Severity.Warning : Severity.Critical;
+        return full.Select(one => MachineRules.Full(one.Name, one.Report.FreeBytes ?? 0, "") with { Severity = level });
     }
 
     public static string Quote(object member, MemberReport report) => $"{member} is {report.State}: {report.Reason}.";

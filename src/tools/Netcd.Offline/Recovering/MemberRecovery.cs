@@ -323,7 +323,9 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         var record = old.TryGet(files.Self.Id, out var published) ? published : files.Self;
         var self = record with
         {
-            Id = newId, IsLearner = false, PeerUrls = PeerUrls is [] ? record.PeerUrls : [.. PeerUrls],
+            Id = newId,
+            IsLearner = false,
+            PeerUrls = PeerUrls is [] ? record.PeerUrls : [.. PeerUrls],
         };
         var view = new MembershipView { Version = old.Version };
         view.Set(self);

@@ -41,6 +41,7 @@ public sealed class DoctorCommandTests : IDisposable
                              $ timedatectl
 
             Not checked:
+              the free disk space of m1, m2 and m3: it is not reported; run etcdctl doctor --node on each machine
               backups: name their directory or URL with --backup
 
             """,
