@@ -22,12 +22,14 @@ public sealed partial class RuleNameTests
     [InlineData("Stopped")]
     public void The_list_has_the_names_that_the_rules_use(string folders)
     {
-        var names = folders != "Stopped" ? RuleNames.OfClusters : RuleNames.OfDirectories;
+        var isCluster = folders != "Stopped";
+        var names = isCluster ? RuleNames.OfClusters : RuleNames.OfDirectories;
         var texts = folders.Split(' ').SelectMany(folder => Directory.GetFiles(Path.Combine(Fixtures.RepositoryRoot, "src", "tools", "Netcd.Doctor", folder)))
             .SelectMany(path => Name().Matches(File.ReadAllText(path))).Select(match => match.Groups["name"].Value).ToHashSet();
 
-        Assert.Equal("", string.Join(' ', texts.Except(RuleNames.OfClusters).Except(RuleNames.OfDirectories).Except(Words).Order()));
-        Assert.Empty(names.Except(texts).Except(["disk-full"])); // Both doctors use one rule for that.
+        // The cluster's doctor asks for one finding about files, and takes the rule for a full disk from there.
+        Assert.Equal("", string.Join(' ', texts.Except(names).Except(Words).Except(isCluster ? ["refused"] : []).Order()));
+        Assert.Empty(names.Except(texts).Except(isCluster ? ["disk-full"] : []));
     }
 
     [GeneratedRegex("(?<!name=)\"(?<name>[a-z][a-z0-9-]*)\"", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
