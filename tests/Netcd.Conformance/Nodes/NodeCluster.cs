@@ -46,7 +46,14 @@ internal sealed class NodeCluster : IAsyncDisposable
     }
 
     /// <summary>Checks that the second cluster has its files, its processes and its keys.</summary>
-    public async Task AssertEventsUntouchedAsync() => Assert.Equal(_before, await DescribeEventsAsync());
+    public async Task AssertEventsUntouchedAsync()
+    {
+        var now = await DescribeEventsAsync();
+        Assert.True(_before.SequenceEqual(now), string.Join('\n', _before.Zip(now, Changes)));
+
+        static string Changes(string before, string after) =>
+            $"gone: {string.Join(" | ", before.Split('\n').Except(after.Split('\n')))}; new: {string.Join(" | ", after.Split('\n').Except(before.Split('\n')))}";
+    }
 
     private static string Settings(string layout, int number, string name)
     {
@@ -107,7 +114,9 @@ internal sealed class NodeCluster : IAsyncDisposable
             : ("/etc/etcd.env", "/etc/etcd-events.env");
         foreach (var file in new[] { MainFile, EventsFile })
         {
-            await first.UntilAsync($"etcdctl --node={file} endpoint health --cluster && etcdctl --node={file} put kept yes");
+            // Each member is asked itself. "--cluster" passes over one that has not published its client URL yet.
+            await Task.WhenAll(_hosts.Select(host => host.UntilAsync($"etcdctl --node={file} endpoint health")));
+            await first.UntilAsync($"etcdctl --node={file} put kept yes");
         }
 
         _before = await DescribeEventsAsync();
