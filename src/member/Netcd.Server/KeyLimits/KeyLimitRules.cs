@@ -51,9 +51,9 @@ public sealed class KeyLimitRules
 
     /// <summary>Does the same without allocating. Returns their number, or more than fit.</summary>
     internal int Match(ReadOnlySpan<byte> key, Span<(int Length, int Rank)> matches) =>
-        Match(_root, key, 0, matches, 0) is var count && _hasExemptions && count <= matches.Length
-            ? Exempt(matches[..count])
-            : count;
+        Match(_root, key, 0, matches, 0) is not (> 0 and var count) || ApiServerKeys.Contains(key) ? 0
+        : _hasExemptions && count <= matches.Length ? Exempt(matches[..count])
+        : count;
 
     private static int Match(Node? node, ReadOnlySpan<byte> key, int position, Span<(int, int)> matches, int count)
     {

@@ -12,6 +12,9 @@ internal sealed class KeyLimitCheck(World world, EtcdModel model, AnswerJudge ju
     // By entry: the plain puts of keys that were new from the call's arrival on. Their members must have counted them.
     private readonly Dictionary<int, ClientCall> _certain = [];
 
+    /// <summary>A key of an API server. It counts under its prefixes, but is never refused.</summary>
+    public static ByteString Announcement { get; } = ByteString.CopyFromUtf8("k002/masterleases/10.0.0.1");
+
     public static bool IsRefusal(Status status) => status.Message.StartsWith("netcd: too many keys", StringComparison.Ordinal);
 
     /// <summary>The numbers in the error must be those of a moment during the call.</summary>
@@ -73,7 +76,8 @@ internal sealed class KeyLimitCheck(World world, EtcdModel model, AnswerJudge ju
         var before = keys.Count;
         keys.RemoveWhere(key => operations.Exists(one => one.RequestDeleteRange is { } delete && new ModelRange(delete.Key, delete.RangeEnd).Contains(key)));
         var left = keys.Count;
-        keys.UnionWith(operations.Select(static one => one.RequestPut).Where(put => put is { IgnoreValue: false, IgnoreLease: false } && IsUnder(put.Key, prefix)).Select(static put => put.Key));
+        keys.UnionWith(operations.Select(static one => one.RequestPut).Where(put => put is { IgnoreValue: false, IgnoreLease: false } && IsUnder(put.Key, prefix))
+            .Select(static put => put.Key).Where(static key => key != Announcement));
         return (keys.Count - left, keys.Count - before);
     }
 }

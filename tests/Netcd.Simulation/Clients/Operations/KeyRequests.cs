@@ -2,6 +2,7 @@ using System.Text;
 using Google.Protobuf;
 using Netcd.Base;
 using Netcd.Proto.EtcdServer;
+using Netcd.Simulation.Clients.Checking;
 using Netcd.Simulation.Model;
 using Netcd.Simulation.Running;
 using static Netcd.Proto.EtcdServer.Compare.Types;
@@ -27,6 +28,11 @@ internal sealed class KeyRequests
     {
         (_side, _prng) = (side, side.Prng);
         _keys = [.. Enumerable.Range(0, side.Plan.Keys).Select(DrawKey)];
+        if (side.World.Setup.HasKeyLimits && _keys.Length > 2)
+        {
+            _keys[2] = KeyLimitCheck.Announcement;
+        }
+
         _hotPercent = _prng.Pick([0, 30, 80]);
         _largePercent = _prng.Wild(3, 60);
     }

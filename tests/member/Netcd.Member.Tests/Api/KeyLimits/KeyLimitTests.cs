@@ -48,6 +48,27 @@ public sealed class KeyLimitTests
         Assert.Equal(Status.OK, (await api.KvAsync("Txn", replacement)).Status);
     }
 
+    [Theory]
+    [InlineData("/registry/masterleases/10.0.0.1", true)]
+    [InlineData("/clusters/a/masterleases/fd00::1", true)]
+    [InlineData("/registry/peerserverleases/apiserver-abc", true)]
+    [InlineData("/registry/leases/kube-system/apiserver-abc", true)]
+    [InlineData("/registry/services/specs/default/kubernetes", true)]
+    [InlineData("/registry/services/endpoints/default/kubernetes", true)]
+    [InlineData("/kubernetes.io/endpointslices/default/kubernetes", true)]
+    [InlineData("/registry/configmaps/masterleases/report", false)]
+    [InlineData("/registry/configmaps/masterleases/17", false)]
+    [InlineData("/registry/leases/shop/apiserver-abc", false)]
+    [InlineData("/registry/endpointslices/shop/kubernetes", false)]
+    public async Task An_API_server_can_announce_itself_under_a_full_prefix(string key, bool passes)
+    {
+        using var api = await StartAsync(Source("/ 0"));
+        var create = new TxnRequest { Compare = { Modified(key, 0) }, Success = { Put(key) } };
+        Assert.Equal(passes ? StatusCode.OK : StatusCode.ResourceExhausted, (await api.KvAsync("Txn", create)).Status.Code);
+        create = new TxnRequest { Success = { Put(key), Put("/beside") } };
+        Assert.Equal(StatusCode.ResourceExhausted, (await api.KvAsync("Txn", create)).Status.Code);
+    }
+
     [Fact]
     public async Task An_update_of_a_deleted_object_gets_its_conflict_and_not_the_limit()
     {
