@@ -19,6 +19,18 @@ async function picture(tab: Tab, ...texts: string[]): Promise<Buffer> {
   return tab.page.screenshot();
 }
 
+/** The editor after the server has refused a change. */
+async function editorPicture(tab: Tab, cluster: Cluster): Promise<Buffer> {
+  await tab.open(await cluster.console("--allow-write"), `/keys?key=${deployment}&tab=edit`);
+  await tab.page.locator(".cm-line", { hasText: "replicas: 2" }).click();
+  await tab.page.keyboard.press("Backspace");
+  await tab.page.keyboard.type("three");
+  await tab.button("Show the difference").click();
+  const editor = await picture(tab, "spec.replicas: must be a whole number");
+  await tab.link("Cancel").click();
+  return editor;
+}
+
 /** Writes and reads at rates that rise and fall, until the signal comes. */
 async function load(cluster: Cluster, end: AbortSignal) {
   for (let round = 0; !end.aborted; round++) {
@@ -58,6 +70,7 @@ test("the manual's pictures", async ({ tab, sandbox, browser }) => {
   save("kubernetes", await picture(tab, "CrashLoopBackOff", "deployments"));
   await tab.open(url, `/time?a=${before}&b=${after}&key=${deployment}`);
   save("time", await picture(tab, "cart:1.5", "deleted"));
+  save("editor", await editorPicture(tab, cluster));
   await tab.page.emulateMedia({ colorScheme: "dark" });
   await tab.open(url, "/space?prefix=/registry/");
   save("space", await picture(tab, "Changes most"));

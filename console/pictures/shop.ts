@@ -9,6 +9,8 @@ const metadata = (name: string, hours: number) => ({
   creationTimestamp: new Date(Date.now() - hours * 3600_000).toISOString().replace(/\.\d+/, ""),
 });
 
+const managedFields = [{ manager: "helm", operation: "Update", fieldsV1: { "f:spec": { "f:replicas": {} } } }];
+
 const pods = [
   "cart-7c9f4-b8m2t",
   "cart-7c9f4-q5wzn",
@@ -49,7 +51,7 @@ export async function addShop(cluster: Cluster): Promise<[number, number]> {
     cluster.putObject(deployment, {
       apiVersion: "apps/v1",
       kind: "Deployment",
-      metadata: cart,
+      metadata: { ...cart, managedFields },
       spec: {
         replicas,
         selector: { matchLabels: labels },

@@ -18,14 +18,21 @@ interface TabsProps {
   tabs: Record<string, string>;
   link: (name: string) => string;
   isSmall?: boolean;
+  /** The name of the tab that destroys data. */
+  danger?: string;
 }
 
 /** Links to the variants of a view. */
-export function Tabs({ label, current, tabs, link, isSmall }: TabsProps) {
+export function Tabs({ label, current, tabs, link, isSmall, danger }: TabsProps) {
   return (
     <nav class={isSmall ? "switch" : "tabs"} aria-label={label}>
       {Object.entries(tabs).map(([name, title]) => (
-        <a key={name} href={link(name)} aria-current={name === current ? "true" : undefined}>
+        <a
+          key={name}
+          class={name === danger ? "danger" : undefined}
+          href={link(name)}
+          aria-current={name === current ? "true" : undefined}
+        >
           {title}
         </a>
       ))}

@@ -8,6 +8,7 @@ import { Icon, type IconName } from "./Icon.tsx";
 
 const advice: Partial<Record<string, [title: string, text: string]>> = {
   offline: ["The console does not answer", "Start it again, and open the address that it prints."],
+  script: ["A part of the page is missing", "If the console was restarted, open the address that it printed."],
   token: ["This tab has no valid token", ""],
   credentials: [
     "The cluster does not accept the credentials",
@@ -53,10 +54,10 @@ export function Problem({ error, retry }: { error: Failure; retry?: () => void }
   );
 }
 
-export function Notice(props: { tone?: "warn" | "good"; icon?: IconName; children: ComponentChildren }) {
+export function Notice(props: { tone?: "warn" | "good" | "bad"; icon?: IconName; children: ComponentChildren }) {
   return (
     <div class={`notice ${props.tone ?? ""}`}>
-      <Icon name={props.icon ?? (props.tone === "warn" ? "alert" : props.tone === "good" ? "check" : "info")} />
+      <Icon name={props.icon ?? (props.tone === "good" ? "check" : props.tone ? "alert" : "info")} />
       <div>{props.children}</div>
     </div>
   );

@@ -1,10 +1,11 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { apiUrl, ask, usePost, useQuery, type Failure } from "../../api.ts";
 import { RevealBar, type Secrecy } from "../../parts/Controls.tsx";
 import { SidesTable, type SidesAnswer } from "../../parts/Sides.tsx";
 import { Loaded, Loading, Notice, Problem } from "../../parts/Status.tsx";
-import { typedKey } from "../../text.ts";
+import { keyName, typedKey } from "../../text.ts";
+import { TextEditor } from "./editor/TextEditor.tsx";
 
 /** One write of a key. */
 interface Change {
@@ -62,14 +63,17 @@ export function NewKey({ folder, ...ends }: { folder: string } & Ends) {
 
 export function EditKey({ path, secret, ...ends }: { path: string; secret: Secrecy } & Ends) {
   const [start, setStart] = useState<Draft | null>(null);
-  const draft = useQuery<{ seen: number; content: string | null }>(
+  const [note, setNote] = useState<string | null>(null);
+  const draft = useQuery<{ seen: number; content: string | null; note?: string | null }>(
     "draft",
     start ? null : { key: path, reveal: secret.isRevealed },
   );
-  const { seen = 0, content = null } = draft.data ?? {};
+  const { seen = 0, content = null, note: advice = null } = draft.data ?? {};
   useEffect(() => {
-    if (content !== null) setStart(drafts.get(path) ?? { seen, text: content });
-  }, [path, seen, content]);
+    if (content === null) return;
+    setStart(drafts.get(path) ?? { seen, text: content });
+    setNote(advice);
+  }, [path, seen, content, advice]);
   // The key may have been deleted, but the text is still wanted.
   useEffect(() => {
     if (draft.error?.kind === "missing") setStart(drafts.get(path) ?? null);
@@ -77,7 +81,7 @@ export function EditKey({ path, secret, ...ends }: { path: string; secret: Secre
   return (
     <div class="body scroll">
       {start ? (
-        <Form name={path} path={path} start={start} secret={secret} {...ends} />
+        <Form name={path} path={path} start={start} note={note} secret={secret} {...ends} />
       ) : (
         <Loaded query={draft}>{() => content === null && <RevealBar {...secret} />}</Loaded>
       )}
@@ -113,18 +117,22 @@ interface FormProps extends Ends {
   name: string;
   path: string;
   start: Draft;
+  /** Advice to show above the editor. */
+  note?: string | null;
   secret: Secrecy;
 }
 
 /** The text stays through the review, through any failure, and while the user looks at other views. */
-function Form({ name, path, start, secret, back, done }: FormProps) {
+function Form({ name, path, start, note, secret, back, done }: FormProps) {
   const [text, setText] = useState(start.text);
   const [base, setBase] = useState({ path, seen: start.seen });
   const [reviewed, setReviewed] = useState<string | null>(null);
   const [failure, setFailure] = useState<Failure | undefined>();
+  const [refused, setRefused] = useState<{ path: string; message: string } | null>(null);
   const seen = base.path === path ? base.seen : 0;
   const type = (typed: string) => {
     setText(typed);
+    setRefused(null);
     drafts.set(name, { seen, text: typed });
   };
   const finish = (key: string) => {
@@ -136,33 +144,55 @@ function Form({ name, path, start, secret, back, done }: FormProps) {
       setFailure(line.error);
       if (line.answer) setBase({ path, seen: line.answer.modRevision });
     });
-  return reviewed === path ? (
+  const review = () => {
+    setRefused(null);
+    setReviewed(path);
+  };
+  const refuse = (message: string) => {
+    setRefused({ path, message });
+    setReviewed(null);
+  };
+  const isReviewed = reviewed === path;
+  return (
     <>
-      {failure && <Problem error={failure} />}
-      <Review key={seen} change={{ key: path, seen, text }} secret={secret} rebase={rebase} done={finish}>
-        <button onClick={() => setReviewed(null)}>Back to the editor</button>
-      </Review>
-    </>
-  ) : (
-    <>
-      <textarea
-        class="editor"
-        aria-label="New value"
-        spellcheck={false}
-        autocapitalize="off"
-        value={text}
-        onInput={(event) => type(event.currentTarget.value)}
+      {note && !isReviewed && <Notice>{note}</Notice>}
+      <TextEditor
+        text={text}
+        type={type}
+        refusal={refused?.path === path ? refused.message : null}
+        isHidden={isReviewed}
       />
-      <div class="actions">
-        <button class="primary" disabled={!path} onClick={() => setReviewed(path)}>
-          Show the difference
-        </button>
-        <a class="button" href={back} onClick={() => drafts.delete(name)}>
-          Cancel
-        </a>
-      </div>
+      {isReviewed && failure && <Problem error={failure} />}
+      {isReviewed ? (
+        <Review
+          key={seen}
+          change={{ key: path, seen, text }}
+          secret={secret}
+          rebase={rebase}
+          refuse={refuse}
+          done={finish}
+        >
+          <button onClick={() => setReviewed(null)}>Back to the editor</button>
+        </Review>
+      ) : (
+        <div class="actions">
+          <button class="primary" disabled={!path} onClick={review}>
+            Show the difference
+          </button>
+          <a class="button" href={back} onClick={() => drafts.delete(name)}>
+            Cancel
+          </a>
+        </div>
+      )}
     </>
   );
+}
+
+interface Plan extends SidesAnswer {
+  plan: string;
+  isSame: boolean;
+  note: string | null;
+  notes?: string[];
 }
 
 interface ReviewProps {
@@ -170,12 +200,14 @@ interface ReviewProps {
   secret: Secrecy;
   /** Lets the change start from the key's present value. */
   rebase: () => void;
+  /** Is called if the server does not accept the text. */
+  refuse?: (message: string) => void;
   done: (key: string) => void;
   children: ComponentChildren;
 }
 
-function Review({ change: { key, seen, text }, secret, rebase, done, children }: ReviewProps) {
-  const plan = usePost<SidesAnswer & { plan: string; isSame: boolean; note: string | null }>("edit-plan");
+function Review({ change: { key, seen, text }, secret, rebase, refuse, done, children }: ReviewProps) {
+  const plan = usePost<Plan>("edit-plan");
   const write = usePost<object>("edit");
   const parameters = { key, seen, delete: text === null };
   // eslint-disable-next-line hooks/exhaustive-deps -- Another change gets another review.
@@ -184,18 +216,37 @@ function Review({ change: { key, seen, text }, secret, rebase, done, children }:
     if (write.answer) done(key);
     // eslint-disable-next-line hooks/exhaustive-deps -- It is done once.
   }, [write.answer]);
+  useLayoutEffect(() => {
+    if (plan.error?.kind === "invalid" || plan.error?.kind === "store") refuse?.(plan.error.message);
+  }, [plan.error, refuse]);
+  // The button that opened the review of a text is gone, and with it the focus.
+  const frame = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (text !== null) frame.current?.focus({ preventScroll: true });
+  }, [text]);
   const error = write.error ?? plan.error;
   const shown = error ? undefined : plan.answer;
   return (
-    <>
+    <div ref={frame} class="review" role="group" aria-label="The difference" tabIndex={-1}>
       {error ? <Problem error={error} /> : !shown && <Loading />}
-      {shown?.note && <Notice tone="warn">{shown.note}</Notice>}
+      {shown && text === null && (
+        <Notice tone="bad">
+          <strong>This deletes the key and its value</strong>
+          <code>{keyName(key)}</code>
+          <p>The console deletes no other key. The history can undo this until the next compaction.</p>
+        </Notice>
+      )}
+      {[shown?.note, ...(shown?.notes ?? [])].filter(Boolean).map((note) => (
+        <Notice key={note} tone="warn">
+          {note}
+        </Notice>
+      ))}
       {shown && <SidesTable answer={shown} titles={["Now", "After the change"]} secret={secret} />}
       <div class="actions">
         {error?.kind === "conflict" && <button onClick={rebase}>Compare with the present value</button>}
         {shown && (
           <button
-            class="primary"
+            class={text === null ? "primary danger" : "primary"}
             disabled={shown.isSame || write.isSent}
             onClick={() => write.send({ ...parameters, plan: shown.plan }, text ?? "")}
           >
@@ -204,6 +255,6 @@ function Review({ change: { key, seen, text }, secret, rebase, done, children }:
         )}
         {children}
       </div>
-    </>
+    </div>
   );
 }

@@ -2,14 +2,17 @@ import { useEffect, useState } from "preact/hooks";
 import { CopyButton } from "../../parts/Command.tsx";
 import { Tabs } from "../../parts/Controls.tsx";
 import { Icon } from "../../parts/Icon.tsx";
+import { onDemand } from "../../parts/onDemand.tsx";
 import { Sides } from "../../parts/Sides.tsx";
 import { Notice } from "../../parts/Status.tsx";
 import { here, navigate, type Route } from "../../router.ts";
 import { useSource } from "../../source.ts";
 import { foldersOf, keyName } from "../../text.ts";
-import { DeleteKey, EditKey } from "./Editor.tsx";
 import { History } from "./History.tsx";
 import { Value } from "./Value.tsx";
+
+const EditKey = onDemand("The editor", async () => (await import("./Editor.tsx")).EditKey);
+const DeleteKey = onDemand("The editor", async () => (await import("./Editor.tsx")).DeleteKey);
 
 interface Props {
   path: string;
@@ -57,6 +60,7 @@ export function KeyDetail({ path, query, back, isBeside, deleted }: Props) {
         label="Views of the key"
         current={tab}
         tabs={tabs}
+        danger="delete"
         link={(name) => here({ tab: name !== "value" && name, before: null, a: null, b: null })}
       />
       {written && tab === "value" && (
