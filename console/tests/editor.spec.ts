@@ -101,6 +101,13 @@ test("managedFields is folded, and is saved with the object", async ({ tab, scra
   expect(await valueOf(cluster, key)).toContain("helm");
 });
 
+test("names with brackets in managedFields are no syntax error", async ({ tab, scratch: { cluster } }) => {
+  await editDeployment(tab, cluster, "brackets");
+  // Only the first error is marked, and this line comes after managedFields.
+  await retype(tab, "name: second", "second", '"a" b');
+  await expect(markedLine(tab)).toContainText('name: "a" b');
+});
+
 test("the keyboard alone folds, edits, undoes and saves", async ({ tab, scratch: { cluster } }) => {
   await cluster.put("/editor/keyboard", '{\n  "ports": [\n    80\n  ],\n  "debug": 1\n}');
   await edit(tab, cluster, "/editor/keyboard");
