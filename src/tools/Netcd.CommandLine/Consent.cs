@@ -5,10 +5,12 @@ public static class Consent
 {
     public const string Flag = "yes";
 
+    public static bool CanAsk(ProgramConsole console) => console.IsInputTerminal && console.IsOutputTerminal;
+
     /// <summary>Asks, if somebody at a terminal has seen the plan.</summary>
     public static bool Ask(ProgramConsole console)
     {
-        if (!console.IsInputTerminal || !console.IsOutputTerminal)
+        if (!CanAsk(console))
         {
             return false;
         }

@@ -17,7 +17,10 @@ public static class EncryptionFlag
     public static void AddTo(FlagSet flags) =>
         flags.String(Name, "", "the file of the API server's --encryption-provider-config, to decrypt values");
 
-    /// <summary>Reads the file, which may be a pipe. Returns null if the flag is not set.</summary>
+    /// <summary>
+    /// Reads the file, which may be a pipe. Returns null if the flag is not set. Open the store first, because
+    /// <c>--node</c> sets the flag then.
+    /// </summary>
     public static EncryptionConfig? Read(Invocation invocation)
     {
         var path = invocation.Text(Name);

@@ -10,8 +10,9 @@ namespace Netcd.Inspect.Values;
 /// <summary>A value as text for an editor: an object of Kubernetes as YAML, any other text as it is.</summary>
 public sealed class EditableValue
 {
-    private const string Warning =
-        "# The API server does not check what you change here, and it may show the old object for a while.\n";
+    /// <summary>What to say before the user edits an object.</summary>
+    public const string Advice =
+        "kubectl edit is the safer way: the API server and its webhooks do not check what you change here.";
 
     private static readonly string[] Identity = ["apiVersion", "kind", "metadata.name", "metadata.namespace"];
 
@@ -90,7 +91,7 @@ public sealed class EditableValue
         ReadOnlyMemory<byte> key, ValueContent content, JsonObject fields, KindTable kinds)
     {
         var yaml = new EditableValue(
-            content, kinds, $"# {VisibleText.Of(key.Span)}\n{Warning}{YamlText.Document(fields)}", isYaml: true);
+            content, kinds, $"# {VisibleText.Of(key.Span)}\n# {Advice}\n{YamlText.Document(fields)}", isYaml: true);
         if (yaml.ConvertsBack())
         {
             return yaml;

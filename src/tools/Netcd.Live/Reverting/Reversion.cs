@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Inspect.Cluster.Guarding;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Keys;
@@ -20,8 +21,8 @@ public sealed class Reversion
     private readonly RevertOptions _options;
     private readonly DeletedObjects _objects;
     private readonly Undeletion _undeletion;
-    private readonly EditedObjects _edited;
-    private readonly List<(RestoreStep Step, StoredKey Present)> _editedSteps = [];
+    private readonly ObjectGuard _guard;
+    private readonly List<RestoreStep> _edited = [];
     private readonly List<StoredKey> _deleted = [];
     private readonly List<RevertStep> _steps = [];
     private readonly List<string> _notes = [];
@@ -29,9 +30,9 @@ public sealed class Reversion
     private Reversion(IStoreReader source, KeyRestorer target, RevertOptions options)
     {
         (_source, _target, _options) = (source, target, options);
-        _objects = new DeletedObjects(source, target, options.Kinds, options.Encryption, _notes.Add);
+        _guard = new ObjectGuard(target.Reader, options.Kinds, options.Encryption);
+        _objects = new DeletedObjects(source, target, _guard, _notes.Add);
         _undeletion = new Undeletion(source, target, options.Span, _objects) { IsAll = options.IsAll };
-        _edited = new EditedObjects(options.Span.IsSingle, options.IsAll);
     }
 
     /// <summary>In the order of their keys.</summary>
@@ -178,11 +179,11 @@ public sealed class Reversion
         }
 
         // The present value may be what has gone wrong, so the old one is asked first.
-        var item = old is null ? null : await _objects.IdentifyAsync(old, cancellation);
-        item ??= await _objects.IdentifyAsync(present, cancellation);
+        var item = old is null ? null : await _guard.IdentifyAsync(old, cancellation);
+        item ??= await _guard.IdentifyAsync(present, cancellation);
         if (item is not null && old is not null)
         {
-            _editedSteps.Add((_edited.Add(item.With(old), item.With(present)), present));
+            _edited.Add(ObjectGuard.Undo(item.With(old), item.With(present), _options.Span.IsSingle, _options.IsAll));
             return;
         }
 
@@ -193,22 +194,21 @@ public sealed class Reversion
                 ? new(RevertAction.Refuse, present, null, ["delete it with kubectl, so that its finalizers run"])
             : isLeased && !_options.IsAll
                 ? new(RevertAction.Keep, present, old, ["it has or had a lease, as locks do. Revert it alone"])
-            : old is null ? new(RevertAction.Delete, present, null, [])
+            : old is null ? new(RevertAction.Delete, present, null, item is null ? [] : [.. ObjectGuard.Skipped(item)])
             : new(RevertAction.Revert, present, old, present.Lease == 0 ? [] : ["keeps its present lease"]));
     }
 
     private async Task PlanEditedAsync(CancellationToken cancellation)
     {
-        if (_editedSteps.Count == 0)
+        if (_edited.Count == 0)
         {
             return;
         }
 
-        _notes.AddRange(
-            await _edited.PrepareAsync(_source, _target.Reader, _objects.Kinds, _options.Encryption, cancellation));
-        _steps.AddRange(_editedSteps.Select(one => new RevertStep(
-            ActionOf(one.Step), one.Present, Decrypted(one.Step.Item.Stored with { Value = one.Step.Value }),
-            one.Step.IsWritten ? one.Step.Item.Notes : [one.Step.Reason])));
+        _notes.AddRange(await _guard.EncodeAsync(_source, _edited, cancellation));
+        _steps.AddRange(_edited.Select(step => new RevertStep(
+            ActionOf(step), step.Present?.Stored, Decrypted(step.Item.Stored with { Value = step.Value }),
+            step.IsWritten ? step.Item.Notes : [step.Reason])));
     }
 
     private async Task PlanDeletedAsync(CancellationToken cancellation)

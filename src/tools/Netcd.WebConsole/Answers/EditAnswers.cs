@@ -2,8 +2,8 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
+using Netcd.Inspect.Cluster.Guarding;
 using Netcd.Inspect.Reading;
-using Netcd.Inspect.Values;
 using Netcd.Kubernetes;
 using Netcd.Live;
 using Netcd.WebConsole.Http;
@@ -28,27 +28,27 @@ internal sealed class EditAnswers(Question question, ClusterSource cluster)
         var reader = await OpenAsync();
         var key = await reader.FindAsync(_key, 0, question.Cancellation)
             ?? throw RefusalException.Missing("the key does not exist");
-        var (editable, shown) = (Editable(key), new ShownValue(key, question));
+        var edit = await EditAsync(reader, key);
+        var shown = new ShownValue(edit.Present, question);
         await question.SendAsync(
             new()
             {
                 ["seen"] = key.ModRevision,
                 ["isSecret"] = shown.IsSecret,
-                ["content"] = shown.IsHidden ? null : editable.Text.Replace("\r\n", "\n", StringComparison.Ordinal),
+                ["content"] = shown.IsHidden ? null : edit.Value.Text.Replace("\r\n", "\n", StringComparison.Ordinal),
+                ["note"] = edit.Advice,
             },
-            shown.IsDecrypted ? null : cluster.Command(new ShellLine("edit").Argument(_key), reader.ClusterId));
+            cluster.Command(new ShellLine("edit").Argument(_key).Flags(cluster.Objects.Flags), reader.ClusterId));
     }
 
     public async Task PlanAsync()
     {
-        var (reader, present, write) = await PrepareAsync();
-        ShownValue? Shown(StoredKey? key) =>
-            key is null ? null : new ShownValue(cluster.Objects.Encryption?.Decrypt(key) ?? key, question);
-        var before = Shown(present);
-        var after = Shown(_isDeletion ? null : new(_key, write.Value, 0, 0, 0, 0));
-        var answer = ValueAnswers.Sides(before, after, wraps: true);
-        answer["plan"] = DigestOf(write);
-        answer["isSame"] = !_isDeletion && present is not null && present.Value.Span.SequenceEqual(write.Value.Span);
+        var (reader, present, plan) = await PrepareAsync();
+        var before = present is null ? null : new ShownValue(present, question);
+        var answer = ValueAnswers.Sides(before, _isDeletion ? null : new(plan.Wanted, question), wraps: true);
+        answer["plan"] = DigestOf(plan);
+        answer["isSame"] = plan.IsSame;
+        answer["notes"] = Question.List([.. plan.Risks, .. plan.Notes]);
         answer["note"] = !await IsOfKubernetesAsync(reader) ? null
             : _isDeletion ? "Kubernetes runs no finalizers for an object that is deleted here. Prefer kubectl."
             : "The API server does not check this change. Prefer kubectl.";
@@ -57,12 +57,13 @@ internal sealed class EditAnswers(Question question, ClusterSource cluster)
 
     public async Task WriteAsync()
     {
-        var (reader, _, write) = await PrepareAsync();
-        if (DigestOf(write) != question.Text("plan"))
+        var (reader, _, plan) = await PrepareAsync();
+        if (DigestOf(plan) != question.Text("plan"))
         {
             throw RefusalException.Invalid("this is not the change whose difference was shown");
         }
 
+        var write = new GuardedWrite(_key, _seen) { Value = plan.Wanted.Value, IsDeletion = _isDeletion };
         if (!await new KeyRestorer(reader).TryWriteAsync(write, question.Stop))
         {
             throw Conflict("somebody else has just changed the key");
@@ -74,27 +75,28 @@ internal sealed class EditAnswers(Question question, ClusterSource cluster)
     private static RefusalException Conflict(string reason) =>
         new(StatusCodes.Status409Conflict, "conflict", $"{reason}, so nothing was written");
 
-    private static string DigestOf(GuardedWrite write) => Convert.ToHexStringLower(SHA256.HashData(
-    [
-        .. Encoding.ASCII.GetBytes($"{write.SeenRevision} {write.IsDeletion} {write.Key.Length} "),
-        .. write.Key.Span, .. write.Value.Span,
-    ]));
+    // Not the stored bytes, which differ each time if they are encrypted.
+    private string DigestOf(EditPlan plan) => Convert.ToHexStringLower(SHA256.HashData(
+        [.. Encoding.ASCII.GetBytes($"{_seen} {_isDeletion} {_key.Length} "), .. _key, .. plan.Wanted.Readable.Span]));
+
+    private ObjectGuard GuardOf(ClusterReader reader) =>
+        new(reader, () => cluster.Objects.Kinds, cluster.Objects.Encryption);
 
     private async Task<ClusterReader> OpenAsync() => question.Has("backup")
         ? throw RefusalException.Invalid("a backup cannot be changed")
         : (ClusterReader)await question.BorrowAsync(isScan: false);
 
     // A browser's editor turns every line end into a line feed.
-    private EditableValue Editable(StoredKey key)
+    private async Task<KeyEdit> EditAsync(ClusterReader reader, StoredKey key)
     {
-        var value = EditableValue.Read(_key, key.Value, cluster.Objects.Kinds);
-        var text = value.Text.AsSpan();
+        var edit = await KeyEdit.OpenAsync(GuardOf(reader), reader, key, question.Cancellation);
+        var text = edit.Value.Text.AsSpan();
         return !text.Contains('\r') || (text.Count('\r') == text.Count("\r\n") && text.Count('\r') == text.Count('\n'))
-            ? value
+            ? edit
             : throw RefusalException.Invalid("the value has mixed line ends, which a browser would change");
     }
 
-    private async Task<(ClusterReader Reader, StoredKey? Present, GuardedWrite Write)> PrepareAsync()
+    private async Task<(ClusterReader Reader, StoredKey? Present, EditPlan Plan)> PrepareAsync()
     {
         var body = await question.ReadBodyAsync();
         var reader = await OpenAsync();
@@ -111,22 +113,32 @@ internal sealed class EditAnswers(Question question, ClusterSource cluster)
             throw RefusalException.Invalid(_isDeletion ? "the key does not exist" : "the text is not UTF-8");
         }
 
+        var created = new StoredKey(_key, _isDeletion ? default : body, 0, 0, 0, 0);
+        if (_isDeletion && present is not null)
+        {
+            var item = await GuardOf(reader).IdentifyAsync(present, question.Cancellation);
+            var risks = item is null ? [] : ObjectGuard.Skipped(item).Select(static one => $"The deletion {one}.");
+            return (reader, item?.Stored ?? present, new EditPlan(created, IsSame: false, [], [.. risks]));
+        }
+
         // One value that the API server cannot decode stops all lists of its kind.
-        var editable = _isDeletion || present is null ? null : Editable(present);
-        if (!_isDeletion && editable is not { IsObject: true } && await IsOfKubernetesAsync(reader))
+        var edit = present is null ? null : await EditAsync(reader, present);
+        if (edit is not { Value.IsObject: true } && await IsOfKubernetesAsync(reader))
         {
             throw RefusalException.Invalid(present is null
                 ? "this key belongs to Kubernetes: create the object with kubectl"
                 : "this key belongs to Kubernetes, but has no object: revert it, or delete it");
         }
 
-        var value = _isDeletion ? default : editable is null ? body : Encode(editable, Encoding.UTF8.GetString(body));
-        return (reader, present, new GuardedWrite(_key, _seen) { Value = value, IsDeletion = _isDeletion });
-    }
+        if (edit is null)
+        {
+            return (reader, null, new EditPlan(created, IsSame: false, [], []));
+        }
 
-    private static ReadOnlyMemory<byte> Encode(EditableValue value, string text) => value.Encode(
-        value.Text.AsSpan().Contains('\r') ? text.Replace("\n", "\r\n", StringComparison.Ordinal) : text,
-        isExact: true);
+        var text = Encoding.UTF8.GetString(body);
+        text = edit.Value.Text.AsSpan().Contains('\r') ? text.Replace("\n", "\r\n", StringComparison.Ordinal) : text;
+        return (reader, edit.Present, await edit.PlanAsync(text, isExact: true, question.Cancellation));
+    }
 
     // Other programs use the folder /registry too, but have no namespaces in it.
     private async Task<bool> IsOfKubernetesAsync(ClusterReader reader)

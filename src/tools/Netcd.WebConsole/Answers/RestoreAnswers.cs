@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.Inspect.Cluster.Encryption;
+using Netcd.Inspect.Cluster.Guarding;
 using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Reading;
 using Netcd.Live;
@@ -93,7 +94,8 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
         var span = SpanOf(question);
         var state = await source.GetStateAsync(question.Cancellation);
         state = Revision == 0 ? state : state with { Revision = Revision };
-        var objects = new DeletedObjects(source, target, () => cluster.Objects.Kinds, cluster.Objects.Encryption, Note);
+        var guard = new ObjectGuard(target.Reader, () => cluster.Objects.Kinds, cluster.Objects.Encryption);
+        var objects = new DeletedObjects(source, target, guard, Note);
         var dry = new Undeletion(source, target, span, objects)
         {
             IsFromBackup = IsFromBackup,
@@ -123,8 +125,7 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
         // The plan has the objects. The values of other keys are read again, because they may not fit into memory.
         return async () =>
         {
-            var run = new Undeletion(
-                source, target, span, new DeletedObjects(source, target, () => cluster.Objects.Kinds, null, Note))
+            var run = new Undeletion(source, target, span, new DeletedObjects(source, target, guard, Note))
             {
                 Writes = true,
                 IsFromBackup = IsFromBackup,

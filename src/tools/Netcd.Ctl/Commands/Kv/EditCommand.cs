@@ -2,10 +2,12 @@ using Netcd.Base;
 using Netcd.Client;
 using Netcd.CommandLine;
 using Netcd.Commands.Objects;
+using Netcd.Ctl.Nodes;
 using Netcd.Ctl.Session;
-using Netcd.Inspect.Values;
+using Netcd.Inspect.Cluster.Guarding;
+using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
-using Netcd.Proto.Mvcc;
+using Netcd.Live;
 
 namespace Netcd.Ctl.Commands.Kv;
 
@@ -16,9 +18,10 @@ internal static class EditCommand
         Opens the value of a key in $EDITOR (vi by default), and writes it back unless the key was changed in the
         meantime. The key keeps its lease.
 
-        Objects of Kubernetes are edited as YAML and stored in their original encoding.
-        If YAML would change other data of a JSON object, its JSON text is edited instead.
-        The API server does not check them. Their kind, API version, name and namespace cannot be changed.
+        For objects of Kubernetes, kubectl edit is the safer way, because the API server does not check this edit.
+        They are edited as YAML, or as JSON if YAML would change other data. They keep their encoding, kind, API
+        version, name, namespace and UID. A change of what Kubernetes manages, such as finalizers, owners or status,
+        is named before it is written. At a terminal, the command then asks.
         """;
 
     public static Command Create()
@@ -31,6 +34,7 @@ internal static class EditCommand
             Run = RunAsync,
         };
         KindsFlag.AddTo(command.Flags);
+        EncryptionFlag.AddTo(command.Flags);
         return command;
     }
 
@@ -42,77 +46,72 @@ internal static class EditCommand
         }
 
         var kinds = KindsFlag.Read(invocation);
-        await CommandSession.RunAsync(invocation, async session =>
+        await using var cluster = await CommandSession.OpenReaderAsync(invocation);
+        var guard = new ObjectGuard(cluster, () => kinds, EncryptionFlag.Read(invocation));
+        var edit = await OpenAsync(invocation, cluster, guard, ArgumentBytes.Bytes(argument));
+        var console = invocation.Console;
+        if (edit.Advice is { } advice)
         {
-            var client = await session.ConnectTimedAsync();
-            var key = Arguments.Key(argument);
-            var stored = (await client.Kv.GetAsync(key)).Kvs.FirstOrDefault()
-                ?? throw new ExitException(ExitCodes.Error, "the key does not exist");
-            var value = Read(stored, kinds);
-            using var file = EditedFile.Create(value.Text, value.Extension);
-            var text = await file.EditAsync(session.Console);
-            if (value.IsSame(text))
-            {
-                file.Release();
-                session.Console.WriteLine("no changes");
-                return;
-            }
+            console.WriteErrorLine(advice);
+        }
 
-            await WriteAsync(client, stored, Encode(value, text, file), file);
-            file.Release();
-            session.Console.WriteLine("OK");
-            if (value.IsObject)
-            {
-                session.Console.WriteErrorLine("warning: the API server has not checked the object");
-            }
-        });
+        using var file = EditedFile.Create(edit.Value.Text, edit.Value.Extension);
+        var text = await file.EditAsync(console);
+        var isWritten = !edit.Value.IsSame(text) && await WriteAsync(console, cluster, edit, text, file);
+        file.Release();
+        console.WriteLine(isWritten ? "OK" : "no changes");
+        if (isWritten && edit.Value.IsObject)
+        {
+            console.WriteErrorLine("warning: the API server has not checked the object");
+        }
     }
 
-    private static EditableValue Read(KeyValue stored, KindTable kinds)
+    private static async Task<KeyEdit> OpenAsync(
+        Invocation invocation, ClusterReader cluster, ObjectGuard guard, ReadOnlyMemory<byte> key)
     {
         try
         {
-            return EditableValue.Read(stored.Key.Memory, stored.Value.Memory, kinds);
+            var stored = await cluster.FindAsync(key, 0, CancellationToken.None)
+                ?? throw new ExitException(ExitCodes.Error, "the key does not exist");
+            return await KeyEdit.OpenAsync(guard, cluster, stored, CancellationToken.None);
         }
-        catch (ObjectFormatException problem)
+        catch (Exception problem) when (problem is ObjectFormatException or StoreReadException)
         {
+            await (problem is StoreReadException ? NodeFlag.SuggestAsync(invocation) : Task.CompletedTask);
             throw new ExitException(ExitCodes.Error, problem.Message);
         }
     }
 
-    private static ReadOnlyMemory<byte> Encode(EditableValue value, string text, EditedFile file)
+    // Returns false if there is nothing to write.
+    private static async Task<bool> WriteAsync(
+        ProgramConsole console, ClusterReader cluster, KeyEdit edit, string text, EditedFile file)
     {
         try
         {
-            return value.Encode(text);
+            var plan = await edit.PlanAsync(text, isExact: false, CancellationToken.None);
+            foreach (var line in plan.Notes.Concat(plan.Risks.Select(static risk => $"Warning: {risk}")))
+            {
+                console.WriteErrorLine(line);
+            }
+
+            if (plan.Risks.Count > 0 && Consent.CanAsk(console) && !Consent.Ask(console))
+            {
+                throw file.Kept(ExitCodes.Error, "nothing was written");
+            }
+
+            var write = new GuardedWrite(plan.Wanted.Key, edit.Present.ModRevision) { Value = plan.Wanted.Value };
+            return plan.IsSame || await new KeyRestorer(cluster).TryWriteAsync(write, CancellationToken.None)
+                ? !plan.IsSame
+                : throw file.Kept(
+                    ExitCodes.Error, "nothing was written, because somebody else changed the key in the meantime");
         }
         catch (ObjectFormatException problem)
         {
             throw file.Kept(ExitCodes.InvalidInput, $"nothing was written: {VisibleText.Of(problem.Message)}");
         }
-    }
-
-    private static async Task WriteAsync(
-        EtcdClient client, KeyValue stored, ReadOnlyMemory<byte> value, EditedFile file)
-    {
-        bool isWritten;
-        try
-        {
-            var answer = await client.Kv.Txn()
-                .If(Cmp.ModRevision(stored.Key).EqualTo(stored.ModRevision))
-                .Then(Op.Put(stored.Key, value, new PutOptions { IgnoreLease = true }))
-                .CommitAsync();
-            isWritten = answer.Succeeded;
-        }
-        catch (EtcdException problem)
+        catch (Exception problem) when (problem is EtcdException or StoreReadException)
         {
             throw file.Kept(ExitCodes.Error, problem.Message);
-        }
-
-        if (!isWritten)
-        {
-            throw file.Kept(
-                ExitCodes.Error, "nothing was written, because somebody else changed the key in the meantime");
         }
     }
 }

@@ -32,8 +32,9 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
         The command shows the difference first, and then asks, or prints the command that writes it. It writes only
         keys that have not changed since the difference was shown.
 
-        With --prefix, keys that have or had a lease are left out. Objects of Kubernetes keep their status. Those that
-        the cluster keeps up to date, or whose earlier content may harm it, are left out. --all writes them too.
+        With --prefix, keys that have or had a lease are left out. Objects of Kubernetes keep what the cluster
+        manages: their UID, finalizers, owners and status. Those that it keeps up to date, or whose earlier content may
+        harm it, are left out. --all writes them too.
         """;
 
     private ProgramConsole Console => invocation.Console;
@@ -90,12 +91,14 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
             IsFromBackup = RestoreRun.HasSource(invocation),
             IsAll = invocation.Bool(RemadeObjects.AllFlag),
             DeletionsMax = invocation.Bool(DeleteFlag) ? int.MaxValue : 0,
-            Encryption = EncryptionFlag.Read(invocation),
         };
+
+        // The file of the keys is known only after the connection, which --node may have supplied.
         return RestoreRun.RunAsync(
             invocation,
             (source, target, cancellation) =>
-                new RevertCommand(invocation, options, target).RevertAsync(source, cancellation));
+                new RevertCommand(invocation, options with { Encryption = EncryptionFlag.Read(invocation) }, target)
+                    .RevertAsync(source, cancellation));
     }
 
     private static string Count(long keys) => keys == 1 ? "1 key" : $"{keys} keys";

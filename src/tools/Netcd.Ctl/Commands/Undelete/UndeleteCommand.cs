@@ -5,6 +5,7 @@ using Netcd.CommandLine.Output;
 using Netcd.Commands.Files;
 using Netcd.Commands.Objects;
 using Netcd.Ctl.Session;
+using Netcd.Inspect.Cluster.Guarding;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Reading;
@@ -83,9 +84,8 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
     {
         var state = await source.GetStateAsync(cancellation);
         state = _revision == 0 ? state : state with { Revision = _revision };
-        var objects = new DeletedObjects(
-            source, target, () => KindsFlag.Read(invocation), EncryptionFlag.Read(invocation),
-            invocation.Console.WriteErrorLine);
+        var guard = new ObjectGuard(target.Reader, () => KindsFlag.Read(invocation), EncryptionFlag.Read(invocation));
+        var objects = new DeletedObjects(source, target, guard, invocation.Console.WriteErrorLine);
         var hasMoment = _revision > 0 || invocation.Changed(BackupFlags.Revision)
             || invocation.Changed(BackupFlags.Time);
         var undeletion = new Undeletion(source, target, span, objects)

@@ -9,7 +9,7 @@ using Netcd.Kubernetes;
 namespace Netcd.Inspect.Cluster.Recovery;
 
 /// <summary>
-/// An object that is to be brought back. It keeps its bytes, and decodes them for each use until it is edited, because
+/// An object that is to be written back. It keeps its bytes, and decodes them for each use until it is edited, because
 /// decoded objects take ten times the memory.
 /// </summary>
 public sealed class SavedObject
@@ -23,7 +23,7 @@ public sealed class SavedObject
         var read = ObjectReader.ReadChecked(stored.Readable, kinds, out var damage);
         IsDamaged = damage is not null;
         IsKnownKind = read is { IsKnownKind: true };
-        Form = read?.Encoding ?? ValueEncoding.Encrypted;
+        (Form, Release) = (read?.Encoding ?? ValueEncoding.Encrypted, read?.Release);
         Problem = IsDamaged ? $"it is damaged: {VisibleText.Of(damage ?? "")}"
             : read?.Encryption is { } label ? stored.DecryptionProblem ?? EncryptionText.WithoutKey(label)
             : null;
@@ -61,6 +61,9 @@ public sealed class SavedObject
     public bool IsKnownKind { get; }
 
     public ValueEncoding Form { get; }
+
+    /// <inheritdoc cref="StoredObject.Release"/>
+    public int? Release { get; }
 
     /// <summary>The unique ID; empty if the object cannot be read.</summary>
     public string Uid { get; }

@@ -1,11 +1,8 @@
-using System.Text;
-using System.Text.Unicode;
 using Netcd.Base;
 using Netcd.Inspect.Cluster.Encryption;
+using Netcd.Inspect.Cluster.Guarding;
 using Netcd.Inspect.Cluster.Recovery;
-using Netcd.Inspect.Cluster.Registry;
 using Netcd.Inspect.Reading;
-using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Restoring;
 
@@ -15,26 +12,16 @@ namespace Netcd.Inspect.Cluster.Restoring;
 /// </summary>
 /// <param name="source">The store that had the keys.</param>
 /// <param name="target">The store that gets them back.</param>
-/// <param name="kinds">Loads the table of kinds.</param>
-/// <param name="config">The API server's keys; null to decrypt nothing.</param>
+/// <param name="guard">The guard of the target.</param>
 /// <param name="note">Receives what the user should know, line by line.</param>
-public sealed class DeletedObjects(
-    IStoreReader source, IRestoreTarget target, Func<KindTable> kinds, EncryptionConfig? config, Action<string> note)
+public sealed class DeletedObjects(IStoreReader source, IRestoreTarget target, ObjectGuard guard, Action<string> note)
 {
-    private const int PrefixDepthMax = 3;
-
     private readonly List<SavedObject> _objects = [];
     private readonly Dictionary<string, long> _revisions = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, bool> _isRegistry = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, bool> _hasSystemNamespace = new(StringComparer.Ordinal);
-    private KindTable? _kinds;
     private RestorePlan? _plan;
 
     /// <summary>The number of objects that would harm the cluster if they were written.</summary>
     public int Refused => _plan?.Steps.Count(step => step.Outcome == RestoreOutcome.Refused) ?? 0;
-
-    /// <summary>Loading the table takes a while, and other values do not need it.</summary>
-    public KindTable Kinds => _kinds ??= kinds();
 
     /// <summary>Takes a key if an API server wrote it.</summary>
     /// <param name="key">The key with its value.</param>
@@ -42,7 +29,7 @@ public sealed class DeletedObjects(
     /// <param name="cancellation">Stops reading.</param>
     public async ValueTask<bool> TryAddAsync(StoredKey key, long revision, CancellationToken cancellation)
     {
-        if (await IdentifyAsync(key, cancellation) is not { } item)
+        if (await guard.IdentifyAsync(key, cancellation) is not { } item)
         {
             return false;
         }
@@ -50,41 +37,6 @@ public sealed class DeletedObjects(
         _revisions[item.Key] = revision;
         _objects.Add(item);
         return true;
-    }
-
-    /// <summary>Returns the object in a key; null unless an API server wrote it.</summary>
-    public async ValueTask<SavedObject?> IdentifyAsync(StoredKey key, CancellationToken cancellation)
-    {
-        var hasMagic = key.Value.Span.StartsWith("k8s\0"u8) || key.Value.Span.StartsWith("k8s:enc:"u8);
-        if (!key.Key.Span.StartsWith("/"u8) || !Utf8.IsValid(key.Key.Span)
-            || !(hasMagic || key.Value.Span is [0xd9, 0xd9, 0xf7, ..]
-                || (key.Value.Span is [(byte)'{', ..] && key.Value.Span.IndexOf("\"apiVersion\""u8) > 0)))
-        {
-            return null;
-        }
-
-        // A page of values would stay in memory with this one.
-        key = key with { Key = key.Key.ToArray(), Value = key.Value.ToArray() };
-        key = config?.Decrypt(key) ?? key;
-        var header = ObjectReader.ReadHeader(key.Readable, Kinds);
-        var text = Encoding.UTF8.GetString(key.Key.Span);
-        var names = text.Split('/');
-        for (var depth = 2; depth <= Math.Min(PrefixDepthMax + 1, names.Length); depth++)
-        {
-            // Other programs store manifests as JSON too, but not with an ID and under such a key.
-            var prefix = string.Join('/', names[..depth]);
-            if (RegistryKey.TryParse(text, prefix, out var place) && (header is { Name.Length: > 0 }
-                ? header.Namespace == place.Namespace
-                    && (place.Group is "" || header.ApiVersion.StartsWith($"{place.Group}/", StringComparison.Ordinal))
-                    && (hasMagic || (header.Uid.Length > 0 && header.Name == place.Name))
-                : hasMagic && !await HasSystemNamespaceAsync($"{prefix}/{names[depth]}", cancellation))
-                && (hasMagic || await IsRegistryAsync(prefix, cancellation)))
-            {
-                return new SavedObject(key, prefix, place, Kinds);
-            }
-        }
-
-        return null;
     }
 
     /// <summary>
@@ -105,14 +57,14 @@ public sealed class DeletedObjects(
         var expiring = _objects.FindAll(item => item.Stored.Lease != 0 && !isSingle && !isAll);
         var replaced = isSingle || isAll ? [] : FindReplaced([.. _objects.Except(expiring)]);
         var objects = _objects.Except(expiring).Except(replaced).ToList();
-        await using var decrypting = new DecryptingReader(source, config);
+        await using var decrypting = new DecryptingReader(source, guard.Config);
         await DeletionMark.UndoAsync(decrypting, objects, cancellation);
         var rules = new RestoreRules(item => !isSingle && RemadeObjects.HasMaker(item), item => _revisions[item.Key])
         {
             WritesNeedless = isAll,
             WritesRefused = isAll,
         };
-        _plan = new RestorePlan(target, objects, Kinds, config, rules, cancellation);
+        _plan = new RestorePlan(target, objects, guard, rules, cancellation);
         await _plan.PrepareAsync(decrypting);
         foreach (var step in _plan.Steps)
         {
@@ -166,54 +118,5 @@ public sealed class DeletedObjects(
             .. objects.Where(item => item.Controller is { Kind: "Pod" } pod && uids.Contains(pod.Uid)
                 && RemadeObjects.HasMaker(item)),
         ];
-    }
-
-    // The last folder of a prefix can look like a resource or a group, and an encrypted value does not say which it is.
-    private async Task<bool> HasSystemNamespaceAsync(string prefix, CancellationToken cancellation)
-    {
-        if (!_hasSystemNamespace.TryGetValue(prefix, out var has))
-        {
-            var key = Encoding.UTF8.GetBytes($"{prefix}/{ResourceWords.Namespaces}/kube-system");
-            try
-            {
-                has = await target.Reader.FindAsync(key, 0, cancellation) is not null;
-            }
-            catch (StoreReadException problem) when (problem.IsDenied)
-            {
-                has = false;
-            }
-
-            _hasSystemNamespace[prefix] = has;
-        }
-
-        return has;
-    }
-
-    // Calico writes its own keys like an API server, but has no namespaces beside them.
-    private async Task<bool> IsRegistryAsync(string prefix, CancellationToken cancellation)
-    {
-        if (prefix is RegistryPrefix.Usual or RegistryPrefix.FirstOfOpenShift or RegistryPrefix.SecondOfOpenShift)
-        {
-            return true;
-        }
-
-        if (!_isRegistry.TryGetValue(prefix, out var isRegistry))
-        {
-            var span = KeySpan.Prefix(Encoding.UTF8.GetBytes($"{prefix}/{ResourceWords.Namespaces}/"));
-            try
-            {
-                isRegistry = await target.Reader.ReadKeysAsync(span, 0, withValues: false, cancellation)
-                    .AnyAsync(cancellation);
-            }
-            catch (StoreReadException problem) when (problem.IsDenied)
-            {
-                // The plan warns that it cannot check.
-                isRegistry = true;
-            }
-
-            _isRegistry[prefix] = isRegistry;
-        }
-
-        return isRegistry;
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Netcd.Base.GoSyntax;
 using Netcd.Inspect.Cluster.Encryption;
+using Netcd.Inspect.Cluster.Guarding;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Cluster.Registry;
@@ -41,7 +42,8 @@ public sealed class NamespaceRestore
             WritesNeedless = isAll,
             StopsAtEncryption = true,
         };
-        var plan = new RestorePlan(target.Store, objects, source.Kinds, target.Keys, rules, cancellation);
+        var guard = new ObjectGuard(target.Store.Reader, () => source.Kinds, target.Keys);
+        var plan = new RestorePlan(target.Store, objects, guard, rules, cancellation);
         await plan.PrepareAsync(source.Reader);
         return new NamespaceRestore(plan, passing, moment);
     }

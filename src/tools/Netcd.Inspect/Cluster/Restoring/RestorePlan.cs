@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
 using Netcd.Base;
-using Netcd.Inspect.Cluster.Encryption;
+using Netcd.Inspect.Cluster.Guarding;
 using Netcd.Inspect.Cluster.Objects;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Reading;
-using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Restoring;
 
@@ -27,16 +26,15 @@ public sealed class RestorePlan
     private readonly IRestoreTarget _target;
     private readonly RestoreRules _rules;
     private readonly LiveCluster _live;
-    private readonly StoredForms _forms;
+    private readonly ObjectGuard _guard;
 
     public RestorePlan(
-        IRestoreTarget target, IEnumerable<SavedObject> objects, KindTable kinds, EncryptionConfig? config,
-        RestoreRules rules, CancellationToken cancellation)
+        IRestoreTarget target, IEnumerable<SavedObject> objects, ObjectGuard guard, RestoreRules rules,
+        CancellationToken cancellation)
     {
         Steps = [.. objects.OrderBy(RankOf).Select(item => new RestoreStep(item, rules))];
-        (_target, _rules) = (target, rules);
-        _live = new LiveCluster(new DecryptingReader(target.Reader, config), kinds, Steps, cancellation);
-        _forms = new StoredForms(_live, config, RefuseForm);
+        (_target, _rules, _guard) = (target, rules, guard);
+        _live = guard.Open(Steps, cancellation);
     }
 
     /// <summary>The steps; after <see cref="PrepareAsync"/> in the order of writing.</summary>
@@ -79,7 +77,7 @@ public sealed class RestorePlan
 
         Steps = [.. owners.Order.OrderBy(WaveOf)];
         RolloutOrder.Apply(Steps, rollouts);
-        Warnings.AddRange(await _forms.PrepareAsync(source, Written));
+        Warnings.AddRange(await _guard.EncodeAsync(source, Steps, _live));
         Warnings.AddRange(_live.WasDenied
             ? [$"{Denied} the checks of namespaces, owners, volumes, addresses and encryption are incomplete."]
             : []);
@@ -139,10 +137,6 @@ public sealed class RestorePlan
             await _live.IfAllowedAsync(() => check(step));
         }
     }
-
-    private void RefuseForm(RestoreStep step, string reason) => step.Skip(
-        RestoreOutcome.Refused,
-        _rules.StopsAtEncryption ? throw new StoreReadException($"no object was written: {reason}") : reason);
 
     private async Task CheckKeyAsync(RestoreStep step)
     {

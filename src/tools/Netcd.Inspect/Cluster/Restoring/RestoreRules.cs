@@ -15,4 +15,8 @@ public sealed record RestoreRules(Func<SavedObject, bool> IsLeftToOwner, Func<Sa
 
     /// <summary>Whether nothing is written if the API server probably cannot decrypt one value.</summary>
     public bool StopsAtEncryption { get; init; }
+
+    /// <summary>The rules for objects that exist.</summary>
+    internal static RestoreRules OfUpdate(bool isAll) =>
+        new(static _ => false, static _ => 0) { WritesNeedless = isAll, WritesRefused = isAll };
 }

@@ -1,11 +1,18 @@
 using Netcd.Inspect.Cluster.Recovery;
+using Netcd.Inspect.Reading;
 
 namespace Netcd.Inspect.Cluster.Restoring;
 
-/// <summary>What happens to one object in a restore.</summary>
+/// <summary>What happens to one object in a restore, an undo or an edit.</summary>
 public sealed class RestoreStep(SavedObject item, RestoreRules rules)
 {
     public SavedObject Item => item;
+
+    /// <summary>The object that is replaced; null if the key is created.</summary>
+    public SavedObject? Present { get; init; }
+
+    /// <summary>Whether the user has typed the content.</summary>
+    public bool IsEdit { get; init; }
 
     public RestoreOutcome Outcome { get; private set; }
 
@@ -54,4 +61,9 @@ public sealed class RestoreStep(SavedObject item, RestoreRules rules)
             (Outcome, Reason) = (outcome, reason);
         }
     }
+
+    /// <summary>Refuses a value that the API server probably cannot decrypt.</summary>
+    internal void RefuseForm(string reason) => Skip(
+        RestoreOutcome.Refused,
+        rules.StopsAtEncryption ? throw new StoreReadException($"no object was written: {reason}") : reason);
 }

@@ -133,18 +133,15 @@ public sealed class RevertCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("configmaps", "ConfigMap", "uid: u}", "uid: v}", "it was deleted and created again")]
     [InlineData("configmaps", "ConfigMap", "uid: u}", "uid: u, deletionTimestamp: '2026-01-01T00:00:00Z'}", "it is being deleted")]
-    [InlineData("configmaps", "ConfigMap", "uid: u, ownerReferences: [{apiVersion: v1, kind: Pod, name: p, uid: o}]}", "uid: u}", "it has lost an owner")]
-    [InlineData("persistentvolumeclaims", "PersistentVolumeClaim", "uid: u}", "uid: u}, spec: {volumeName: v}", "spec.volumeName would change")]
     [InlineData("configmaps", "ConfigMap", "uid: u, deletionTimestamp: '2026-01-01T00:00:00Z'}", "uid: u}", "would delete it again")]
     [InlineData("persistentvolumes", "PersistentVolume", "uid: u}, spec: {persistentVolumeReclaimPolicy: Delete}", "uid: u}, spec: {persistentVolumeReclaimPolicy: Retain}", "ReclaimPolicy would change")]
     [InlineData("statefulsets", "StatefulSet", "uid: u}, spec: {replicas: 3, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}}", "uid: u}, spec: {replicas: 5, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}}", "would delete volumes")]
-    [InlineData("pods", "Pod", "uid: u}", "uid: u}, spec: {nodeName: one}", "spec.nodeName would change")]
     [InlineData("services/specs", "Service", "uid: u}, spec: {ports: [{nodePort: 30001}]}", "uid: u}, spec: {ports: [{nodePort: 30002}]}", "nodePort would change")]
     public async Task A_revert_that_may_harm_Kubernetes_needs_all(string folder, string kind, string before, string after, string reason)
     {
         var (key, start) = ($"/registry/{folder}/shop/x", $"{{apiVersion: {(kind == "StatefulSet" ? "apps/" : "")}v1, kind: {kind}, metadata: {{name: x, namespace: shop, ");
-        var good = await PutAsync(key, $"{start}{before}}}");
-        var bad = await PutAsync(key, $"{start}{after}}}");
+        var good = await PutAsync(key, $"{start}labels: {{a: good}}, {before}}}");
+        var bad = await PutAsync(key, $"{start}labels: {{a: bad}}, {after}}}");
         var result = await RunAsync("revert", key, $"--rev={good}", "--yes");
         Assert.Contains(reason, result.Output, StringComparison.Ordinal);
         Assert.Equal((1, bad), (result.Code, (await Kv.GetAsync(key)).Kvs[0].ModRevision));

@@ -2,19 +2,19 @@ using Netcd.Base;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Cluster.Registry;
+using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Reading;
 using Netcd.Kubernetes;
 
-namespace Netcd.Inspect.Cluster.Restoring;
+namespace Netcd.Inspect.Cluster.Guarding;
 
 /// <summary>
-/// Makes the bytes that a restore writes. If the API server cannot decrypt one value, it cannot list any object of that
+/// Makes the bytes that are written. If the API server cannot decrypt one value, it cannot list any object of that
 /// resource, in any namespace.
 /// </summary>
 /// <param name="live">The cluster.</param>
 /// <param name="config">The user's keys; null if there are none.</param>
-/// <param name="refuse">Receives a step whose value the API server probably cannot read, with the reason.</param>
-internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Action<RestoreStep, string> refuse)
+internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config)
 {
     private const string Advice = "One value that the API server cannot read stops all lists of its resource. Give "
         + "--encryption-config with the API server's providers first and the backup's after them, or use k8s export";
@@ -29,7 +29,7 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
     /// <param name="written">Gives the steps that are still to be written, each time that it is read.</param>
     public async Task<List<string>> PrepareAsync(IStoreReader source, IEnumerable<RestoreStep> written)
     {
-        written.ToList().ForEach(Encode);
+        written.ToList().ForEach(step => Encode(step, keepsKey: false));
         foreach (var step in written)
         {
             await live.IfAllowedAsync(() => CheckUnreadAsync(source, step));
@@ -45,7 +45,9 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
     }
 
     /// <summary>Encodes an object if it was edited, and encrypts it as the API server would.</summary>
-    private void Encode(RestoreStep step)
+    /// <param name="step">The step.</param>
+    /// <param name="keepsKey">Whether to store it like the present object instead.</param>
+    private void Encode(RestoreStep step, bool keepsKey)
     {
         var item = step.Item;
         if (item.Problem is not null)
@@ -55,18 +57,19 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
 
         try
         {
-            var plain = item.IsEdited ? ObjectWriter.Write(item.Edit(), item.Form, live.Kinds) : item.Stored.Readable;
+            var plain = item.IsEdited
+                ? ObjectWriter.Write(item.Edit(), item.Form, live.Kinds, step.IsEdit ? item.Release : null)
+                : item.Stored.Readable;
             var group = item.Place.Group is "" ? live.Kinds.Find(item.Place.Resource)?.Group ?? "" : item.Place.Group;
             var old = config?.KeyOf(item.Stored);
+            var present = step.Present is { } other ? config?.KeyOf(other.Stored) : null;
 
             // Only an API server can use a plugin, so the old key stays. Without a key, the value is plain.
-            var key = config?.WritesWithPlugin(item.Place.Resource, group) == true
-                ? old
+            var key = keepsKey ? present
+                : config?.WritesWithPlugin(item.Place.Resource, group) == true ? present ?? old
                 : config?.WriterOf(item.Place.Resource, group);
-            if (item.IsEdited || key != old)
-            {
-                step.Value = key?.Encrypt(item.Stored.Key.Span, plain.Span) ?? plain;
-            }
+            step.Value = !item.IsEdited && key == old ? item.Stored.Value
+                : key?.Encrypt(item.Stored.Key.Span, plain.Span) ?? plain;
         }
         catch (ObjectFormatException problem)
         {
@@ -86,11 +89,11 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
         var isPlugin = label.Provider == "kms";
         if (config is not null && !(isPlugin && config.HasPlugin(label.KeyName)))
         {
-            refuse(step, $"cannot decrypt {item.Title}: {item.Problem}");
+            step.RefuseForm($"cannot decrypt {item.Title}: {item.Problem}");
         }
         else if (_isOtherCluster ??= await live.DiffersFromAsync(source, item))
         {
-            refuse(step, $"{item.Title} was encrypted by another cluster. " + (isPlugin
+            step.RefuseForm($"{item.Title} was encrypted by another cluster. " + (isPlugin
                 ? "If both use the same key of the KMS plugin, undelete --all copies it"
                 : Advice));
         }
@@ -118,10 +121,20 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config, Ac
         var contrast = other.DecryptionProblem is { } problem && LabelOf(other.Value) is not { Provider: "kms" }
             ? $"cannot be decrypted: {problem}"
             : $"is stored {Text(LabelOf(other.Value))}";
-        steps.ForEach(step => refuse(
-            step,
-            $"{step.Item.Title} is stored {Text(label)}, but {VisibleText.Of(other.Key.Span)} in the cluster "
-            + $"{contrast}. {Advice}{(config is null ? "" : NewKeyAdvice)}"));
+        foreach (var step in steps)
+        {
+            // The API server may not have the file's newest key yet, but it has that of the present object.
+            if (step is { Item.Problem: null, Present: { Problem: null, IsKnownKind: true } })
+            {
+                Encode(step, keepsKey: true);
+                continue;
+            }
+
+            step.RefuseForm(
+                $"{step.Item.Title} is stored {Text(label)}, but {VisibleText.Of(other.Key.Span)} in the cluster "
+                + $"{contrast}. {Advice}{(config is null ? "" : NewKeyAdvice)}");
+        }
+
         return null;
     }
 
