@@ -96,7 +96,11 @@ export function RevealBar({ isRevealed, set }: Secrecy) {
   return (
     <div class="notice secret">
       <Icon name="lock" />
-      <div>{isRevealed ? "The secret is shown." : "This is a secret, so its values are hidden."}</div>
+      <div>
+        {isRevealed
+          ? "Nothing is hidden."
+          : "What looks secret is hidden. That is a guess from kinds and names, so it can miss some."}
+      </div>
       <button onClick={() => set(!isRevealed)}>{isRevealed ? "Hide" : "Reveal"}</button>
     </div>
   );

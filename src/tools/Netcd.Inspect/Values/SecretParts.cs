@@ -9,15 +9,19 @@ using Netcd.Inspect.Cluster.Objects;
 namespace Netcd.Inspect.Values;
 
 /// <summary>
-/// Finds and replaces the secrets inside a value: fields with a name such as "password", the same in a text, passwords
-/// in URLs, and private keys in PEM.
+/// Guesses and replaces the secrets inside a value: fields, variables and arguments with a name such as "password", the
+/// same in a text, passwords in URLs, and private keys in PEM.
 /// </summary>
 internal static partial class SecretParts
 {
     // A name may go on after "password", as in passwordHash. After the others it mostly names no secret: secretName.
+    // The short words must begin a word, or "bypass" would be one.
     private const string Name = """
         (?: passw(?:or)?d[\w.-]{0,30} | passphrase | secret | (?<!pull)secrets | tokens? | credentials?
-          | (?:api|access|secret|private|client)[_.-]?keys?(?:-data)? )
+          | (?: api | access | secret | private | client | encryption | signing | master | license | account | auth
+              | session | shared | ssh ) [_.-]?keys?(?:-data|_base)?
+          | (?<![a-z]) (?:pass|pwd|pw|dsn) | (?-i: (?<=[a-z])(?:Pass|Pwd) | (?<=[A-Z\d]_)(?:KEY|AUTH|SALT) )
+          | (?:require|db|pg)pass | masterauth | basic[_.-]?auth | authorization )
         """;
 
     // In a list of variables, the field "name" says what the field "value" holds.
@@ -30,6 +34,15 @@ internal static partial class SecretParts
           | (?! (?:true|false|null|\{\}|\[\])[\s,}\]] | (?:true|false|null)$ | \{\\?"secretName )
             (?<secret>[^\s"'][^\r\n]*) )
         """";
+
+    // The argument after a flag: in a list of JSON, in a list of YAML, or in a line for a shell.
+    private const string Argument = Name + """
+        (?<= (?<![\w.-]) -[\w.-]{1,100} )
+        (?: \\?["'] , \s{0,200} \\?["'] (?!--) (?<secret>(?>[^"'\\\n]|\\[^"]|\\"(?![,\]])|'(?![,\]]))+)
+          | ["']? \r?\n [ \t]{0,200} -\ (?!["']?--) (?<secret>[^\r\n]+)
+          | (?:[ \t]|\\\r?\n){1,200}
+            (?: \\?" (?<secret>(?>[^"\n])+) | ' (?<secret>(?>[^'\n])+) | (?!--) (?<secret>(?>[^\s"'\\])\S*) ) )
+        """;
 
     private const string Element = Name + ">(?<secret>[^<\\s][^<]*)";
 
@@ -45,7 +58,9 @@ internal static partial class SecretParts
 
     // Each match has one of these, and most texts have none.
     private static readonly SearchValues<string> Hints =
-        SearchValues.Create(["pass", "secret", "token", "credential", "key", "@"], StringComparison.OrdinalIgnoreCase);
+        SearchValues.Create(
+            ["pass", "pw", "secret", "token", "credential", "key", "auth", "salt", "dsn", "@"],
+            StringComparison.OrdinalIgnoreCase);
 
     private static readonly JsonWriterOptions Indented =
         new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -134,20 +149,24 @@ internal static partial class SecretParts
 
         for (var index = 0; node is JsonArray items && index < items.Count; index++)
         {
-            if (Visit(items[index], holdsSecrets, takesStructures, replace) is { } text)
+            var isArgument = index > 0 && IsFlag(new ObjectPart(items[index - 1]).Text)
+                && !new ObjectPart(items[index]).Text.StartsWith("--", StringComparison.Ordinal);
+            if (Visit(items[index], holdsSecrets || isArgument, takesStructures, replace) is { } text)
             {
                 items[index] = text;
             }
         }
 
         return node is JsonValue && node.GetValueKind() is JsonValueKind.String or JsonValueKind.Number
-            && node.ToString() is { Length: > 0 } own
+            && node.ToString() is { Length: > 0 } own and not ("true" or "false")
             && (isSecret ? replace(own) : Replace(own, replace)) is var shown && shown != own
                 ? shown
                 : null;
     }
 
     private static bool Is(string name, string word) => name.Equals(word, StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsFlag(string word) => word.StartsWith('-') && !word.AsSpan().ContainsAny("= ") && IsName(word);
 
     private static bool IsName(string name) => name.AsSpan().ContainsAny(Hints) && NameEnd().IsMatch(name);
 
@@ -173,6 +192,6 @@ internal static partial class SecretParts
     [GeneratedRegex(Name + "$", Options, TimeoutMilliseconds)]
     private static partial Regex NameEnd();
 
-    [GeneratedRegex($"{Pem}|{Url}|{Assignment}|{Element}", Options, TimeoutMilliseconds)]
+    [GeneratedRegex($"{Pem}|{Url}|{Assignment}|{Argument}|{Element}", Options, TimeoutMilliseconds)]
     private static partial Regex InText();
 }

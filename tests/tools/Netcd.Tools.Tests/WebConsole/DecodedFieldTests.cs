@@ -50,6 +50,16 @@ public sealed class DecodedFieldTests
     [InlineData("HOST=open\nDB_PASSWORD='x XYZ'\n")]
     [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{env: [{name: DB_PASSWORD, value: XYZ}]}]}}")]
     [InlineData("""{apiVersion: v1, kind: Pod, metadata: {name: open, annotations: {a: '{"env":[{"name":"API_TOKEN","value":"XYZ"}]}'}}}""")]
+    [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{args: [--db-password, XYZ, --verbose]}]}}")]
+    [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{args: [--db-password=XYZ]}]}}")]
+    [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{command: [sh, -c, 'redis-server --requirepass XYZ']}]}}")]
+    [InlineData("""{apiVersion: v1, kind: Pod, metadata: {name: open, annotations: {a: '{"args":["--api-key","a''b\"XYZ","-v"]}'}}}""")]
+    [InlineData("host: open\nargs:\n  - --token\n  - XYZ\n")]
+    [InlineData("run --open --password \\\n  'a XYZ'\n")]
+    [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{env: [{name: DB_PASS, value: XYZ}, {name: MYSQL_PWD, value: XYZ}, {name: PGPASS, value: XYZ}]}]}}")]
+    [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{env: [{name: STRIPE_KEY, value: XYZ}, {name: SECRET_KEY_BASE, value: XYZ}, {name: REDIS_AUTH, value: XYZ}]}]}}")]
+    [InlineData("""{"host":"open","dbPass":"XYZ","encryptionKey":"XYZ","Authorization":"Bearer XYZ","sentry_dsn":"https://XYZ@example.com/1"}""")]
+    [InlineData("Server=open;Pwd=XYZ")]
     public async Task A_secret_part_is_hidden_and_the_rest_is_shown_and_found(string value)
     {
         await using var console = await RunningConsole.StartAsync();
@@ -74,6 +84,8 @@ public sealed class DecodedFieldTests
     [InlineData("""{"password":"","token":null,"useToken":true,"secretName":"db","url":"http://db:80/a@b"}""")]
     [InlineData("-----BEGIN CERTIFICATE-----\nabc\n-----END CERTIFICATE-----\n")]
     [InlineData("{apiVersion: v1, kind: Pod, spec: {automountServiceAccountToken: true, volumes: [{name: token, secret: {secretName: db}}]}}")]
+    [InlineData("""{"bypass":"cache","compass":"north","sort_key":"name","auth":{"mode":"none"},"note":"reset your password today"}""")]
+    [InlineData("{apiVersion: v1, kind: Pod, spec: {containers: [{args: [--ask-password, --verbose, --client-cert-auth=true], env: [{name: ENABLE_AUTH, value: 'true'}]}]}}")]
     public async Task What_only_names_a_secret_is_shown(string value)
     {
         await using var console = await RunningConsole.StartAsync();
