@@ -122,11 +122,12 @@ export function usePost<T>(name: string) {
     const number = ++sent.current;
     setOutcome({});
     const receive = (line: Line<T>) => {
-      if ((line.answer ?? line.error) && number === sent.current) setOutcome(line);
+      if ((line.answer ?? line.error ?? line.progress) && number === sent.current) setOutcome(line);
     };
     void ask<T>(apiUrl(name, parameters), new AbortController().signal, receive, body);
   };
-  return { isSent: outcome !== null, answer: outcome?.answer, error: outcome?.error, send };
+  const { answer, error, progress } = outcome ?? {};
+  return { isSent: outcome !== null, answer, error, progress, send };
 }
 
 /** Runs an action after a time, or later if the tab is hidden then. A forgotten tab must not load the cluster. */

@@ -19,6 +19,7 @@ const advice: Partial<Record<string, [title: string, text: string]>> = {
   compacted: ["That revision is gone", "A compaction has removed it. A continuous backup keeps every revision."],
   restored: ["The cluster was restored", ""],
   conflict: ["There is a conflict", ""],
+  partial: ["The write has ended early", ""],
   missing: ["Not found", ""],
   invalid: ["That is not valid", ""],
 };

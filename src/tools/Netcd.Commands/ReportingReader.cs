@@ -29,6 +29,13 @@ internal sealed class ReportingReader(IStoreReader store, ProgressBar progress) 
         }
     }
 
+    public IAsyncEnumerable<StoredKey?> FindEachAsync(IReadOnlyList<KeyAt> keys, CancellationToken cancellation) =>
+        store.FindEachAsync(keys, cancellation).Select(key =>
+        {
+            progress.Report("reading", ++_read, "keys");
+            return key;
+        });
+
     public async IAsyncEnumerable<KeyChange> ReadChangesAsync(
         KeySpan span, long first, long last, [EnumeratorCancellation] CancellationToken cancellation)
     {

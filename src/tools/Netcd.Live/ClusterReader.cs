@@ -21,6 +21,9 @@ public sealed class ClusterReader : IStoreReader
 
     private EtcdClient? _pageClient;
 
+    // By default, a server accepts this many operations in one transaction.
+    private int _findsMax = 128;
+
     private ClusterReader(EtcdClientOptions options, ClusterReaderOptions settings, EtcdClient client)
     {
         (_options, _settings, _client) = (options, settings, client);
@@ -39,6 +42,9 @@ public sealed class ClusterReader : IStoreReader
 
     /// <summary>The compact revision that <see cref="GetStateAsync"/> returned last; null before that.</summary>
     internal long? CompactRevision { get; private set; }
+
+    /// <summary>The cluster's revision in the last answer.</summary>
+    internal long SeenRevision { get; private set; }
 
     /// <summary>How long to wait for the next changes of a history.</summary>
     internal TimeSpan StallTimeout => _settings.Timeout > StallTimeoutMin ? _settings.Timeout : StallTimeoutMin;
@@ -121,6 +127,29 @@ public sealed class ClusterReader : IStoreReader
         }
     }
 
+    public async IAsyncEnumerable<StoredKey?> FindEachAsync(
+        IReadOnlyList<KeyAt> keys, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        for (var next = 0; next < keys.Count;)
+        {
+            List<KeyAt> page = [.. keys.Skip(next).Take(_findsMax)];
+            if (page.Count > 1 && await TryFindAsync(page, cancellation) is { } answer)
+            {
+                next += page.Count;
+                foreach (var one in answer.Responses)
+                {
+                    yield return one.ResponseRange.Kvs is [var pair] ? Stored(pair) : null;
+                }
+
+                continue;
+            }
+
+            // If the page has failed for another reason than its size, this throws the proper error.
+            yield return await this.FindAsync(page[0].Key, page[0].Revision, cancellation);
+            (next, _findsMax) = (next + 1, page.Count > 1 ? page.Count / 2 : _findsMax);
+        }
+    }
+
     public async Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation)
     {
         var request = new RangeRequest
@@ -185,15 +214,35 @@ public sealed class ClusterReader : IStoreReader
 
     private static ByteString Bytes(ReadOnlyMemory<byte> bytes) => UnsafeByteOperations.UnsafeWrap(bytes);
 
+    private async Task<EtcdClient> PageClientAsync()
+    {
+        // A server with a lower limit of operations calls a long transaction invalid.
+        _pageClient ??= await _settings.Connect(ForReading(
+            _options, PageSize.BytesMaxOf(_settings.HasSmallPages),
+            static code => PageSize.CanCause(code) || code == StatusCode.InvalidArgument));
+        return _pageClient.WithTimeout(_settings.Timeout);
+    }
+
+    // Only a transaction reads single keys at different revisions in one request.
+    private async Task<TxnResponse?> TryFindAsync(List<KeyAt> keys, CancellationToken cancellation)
+    {
+        var reads = keys.Select(static one =>
+            new RequestOp { RequestRange = new RangeRequest { Key = Bytes(one.Key), Revision = one.Revision } });
+        try
+        {
+            return await (await PageClientAsync()).Kv.TxnAsync(new TxnRequest { Success = { reads } }, cancellation);
+        }
+        catch (EtcdException)
+        {
+            return null;
+        }
+    }
+
     // Returns null if a smaller page may succeed. One key is read without the limit for pages, so it always fits.
     private async Task<RangeResponse?> ReadAsync(
         RangeRequest request, long asked, bool canShrink, CancellationToken cancellation)
     {
-        var bytesMax = PageSize.BytesMaxOf(_settings.HasSmallPages);
-        var client = canShrink
-            ? (_pageClient ??= await _settings.Connect(ForReading(_options, bytesMax, PageSize.CanCause)))
-                .WithTimeout(_settings.Timeout)
-            : Client;
+        var client = canShrink ? await PageClientAsync() : Client;
         try
         {
             return Noted(await client.Kv.RangeAsync(request, cancellation));
@@ -225,6 +274,7 @@ public sealed class ClusterReader : IStoreReader
     private RangeResponse Noted(RangeResponse answer)
     {
         ClusterId = answer.Header is { ClusterId: not 0 and var id } ? $"{id:x}" : "";
+        SeenRevision = answer.Header?.Revision ?? SeenRevision;
         return answer;
     }
 

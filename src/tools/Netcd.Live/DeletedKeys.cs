@@ -38,7 +38,7 @@ public sealed class DeletedKeys(IStoreReader source, IStoreReader live, KeySpan 
         }
 
         await RemovePresentAsync(source, state.Revision, cancellation);
-        await foreach (var found in ReadDeletedAsync(Groups().OrderBy(group => group.Key), cancellation))
+        await foreach (var found in ReadDeletedAsync(_deleted.OrderBy(static one => one.Value), cancellation))
         {
             yield return found;
         }
@@ -86,14 +86,11 @@ public sealed class DeletedKeys(IStoreReader source, IStoreReader live, KeySpan 
 
         // A continuous backup builds a database for a revision, which then serves the earlier ones too.
         await RemovePresentAsync(live, 0, cancellation);
-        await foreach (var found in ReadDeletedAsync(Groups().OrderByDescending(group => group.Key), cancellation))
+        await foreach (var found in ReadDeletedAsync(_deleted.OrderBy(static one => -one.Value), cancellation))
         {
             yield return found;
         }
     }
-
-    private IEnumerable<IGrouping<long, ReadOnlyMemory<byte>>> Groups() =>
-        _deleted.GroupBy(one => one.Value, one => one.Key);
 
     private async Task RemovePresentAsync(IStoreReader store, long revision, CancellationToken cancellation)
     {
@@ -107,27 +104,19 @@ public sealed class DeletedKeys(IStoreReader source, IStoreReader live, KeySpan 
     }
 
     private async IAsyncEnumerable<(long DeletedAt, StoredKey Key)> ReadDeletedAsync(
-        IEnumerable<IGrouping<long, ReadOnlyMemory<byte>>> groups,
+        IOrderedEnumerable<KeyValuePair<ReadOnlyMemory<byte>, long>> deleted,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
-        foreach (var group in groups)
+        List<KeyAt> keys =
+        [
+            .. deleted.ThenBy(static one => one.Key, KeyComparer.Instance)
+                .Select(static one => new KeyAt(one.Key, one.Value - 1)),
+        ];
+        await foreach (var (index, found) in source.FindEachAsync(keys, cancellation).Index())
         {
-            // Keys that were deleted at the same revision all existed one revision earlier, so read them together.
-            var keys = group.Order(KeyComparer.Instance).ToList();
-            var before = new KeySpan(keys[0], (byte[])[.. keys[^1].Span, 0]);
-            var index = 0;
-            await foreach (var key in source.ReadKeysAsync(before, group.Key - 1, withValues: true, cancellation))
+            if (found is not null)
             {
-                if (key.Key.Span.SequenceEqual(keys[index].Span))
-                {
-                    yield return (group.Key, key);
-                    index++;
-                }
-
-                if (index == keys.Count)
-                {
-                    break;
-                }
+                yield return (keys[index].Revision + 1, found);
             }
         }
     }

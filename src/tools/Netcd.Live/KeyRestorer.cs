@@ -23,18 +23,26 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
     /// <inheritdoc cref="ClusterReader.ClusterId"/>
     public string ClusterId => cluster.ClusterId;
 
-    /// <summary>What follows "run the command again" in an error.</summary>
-    public string Again { get; set; } = "";
+    public FormerLeases Leases { get; } = new(cluster);
 
-    public long Restored { get; private set; }
+    public WriteTally Tally { get; } = new();
+
+    /// <summary>Gets the number of written keys after each transaction.</summary>
+    public Func<long, Task>? OnWritten { get; set; }
+
+    public long Restored => Tally.Written;
 
     public IReadOnlyList<ReadOnlyMemory<byte>> Skipped => _skipped;
 
-    public Task AddAsync(StoredKey key, CancellationToken cancellation) =>
-        AddAsync(new GuardedWrite(key.Key, 0) { Value = key.Value }, cancellation);
+    public async Task AddAsync(StoredKey key, CancellationToken cancellation)
+    {
+        var lease = await Leases.IfRunningAsync(key.Lease, cancellation);
+        await AddAsync(new GuardedWrite(key.Key, 0) { Value = key.Value, Lease = lease }, cancellation);
+    }
 
     public async Task AddAsync(GuardedWrite key, CancellationToken cancellation)
     {
+        Tally.HasBegun = true;
         var bytes = key.Key.Length + key.Value.Length;
         if (_batch.Count == KeysMax || (_batch.Count > 0 && _bytes + bytes > BytesMax))
         {
@@ -79,7 +87,7 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
         }
         catch (EtcdException problem)
         {
-            throw Failure(problem);
+            throw new StoreReadException(problem.Message, problem);
         }
     }
 
@@ -90,20 +98,31 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
         {
             writes.Select(static one => one.IsDeletion
                 ? Op.Delete(one.Key)
-                : Op.Put(one.Key, one.Value, new PutOptions { IgnoreLease = one.SeenRevision > 0 })),
+                : Op.Put(one.Key, one.Value, new PutOptions
+                {
+                    Lease = one.Lease, IgnoreLease = one is { SeenRevision: > 0, Lease: 0 },
+                })),
         },
     };
 
     private async Task<bool> WriteAsync(List<GuardedWrite> keys, CancellationToken cancellation)
     {
+        // A transaction that was sent is awaited, so that the count is exact.
+        cancellation.ThrowIfCancellationRequested();
         try
         {
-            var answer = await cluster.Client.Kv.TxnAsync(RequestOf(keys), cancellation);
-            Restored += answer.Succeeded ? keys.Count : 0;
+            var answer = await cluster.Client.Kv.TxnAsync(RequestOf(keys), CancellationToken.None);
+            if (answer.Succeeded)
+            {
+                Tally.Add(keys, answer.Header.Revision - 1, isCertain: true);
+                await (OnWritten?.Invoke(Restored) ?? Task.CompletedTask);
+            }
+
             return answer.Succeeded;
         }
         catch (EtcdException problem) when (keys.Count > 1 && (problem.Is(EtcdErrors.TooManyOperations)
-            || problem.Is(EtcdErrors.RequestTooLarge) || problem.Code == StatusCode.ResourceExhausted))
+            || problem.Is(EtcdErrors.RequestTooLarge)
+            || (problem.Code == StatusCode.ResourceExhausted && IsRefusal(problem))))
         {
             // This server has lower limits, so the keys are written one by one.
             return false;
@@ -112,17 +131,23 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
             || problem.Message.Contains("message larger than max", StringComparison.Ordinal))
         {
             throw new StoreReadException(
-                $"{VisibleText.Of(keys[0].Key.Span)} is too large: {problem.Message}; restored {Restored} keys before "
-                + "it. Raise --max-request-bytes of both etcdctl and the server above its "
-                + $"{keys[0].Value.Length} bytes, and run the command again{Again}");
+                $"{VisibleText.Of(keys[0].Key.Span)} is too large: {problem.Message}. Raise --max-request-bytes of "
+                + $"both etcdctl and the server above its {keys[0].Value.Length} bytes");
         }
         catch (EtcdException problem)
         {
-            throw Failure(problem);
+            if (!IsRefusal(problem))
+            {
+                Tally.Add(keys, cluster.SeenRevision, isCertain: false);
+            }
+
+            throw new StoreReadException(
+                problem.Is(EtcdErrors.LeaseNotFound) ? "a lease has ended since the plan was made" : problem.Message);
         }
     }
 
-    private StoreReadException Failure(EtcdException problem) => new(
-        $"{problem.Message}; restored {Restored} keys before the error. Run the command again{Again} for the "
-        + "others");
+    // A write that exceeds the quota can be applied although it is answered with that error.
+    private static bool IsRefusal(EtcdException problem) => !problem.Is(EtcdErrors.NoSpace)
+        && problem.Code is StatusCode.PermissionDenied or StatusCode.Unauthenticated or StatusCode.InvalidArgument
+            or StatusCode.NotFound or StatusCode.ResourceExhausted;
 }

@@ -61,7 +61,7 @@ function DryRun({ parameters, noun, again }: { parameters: Parameters; noun: str
         {error ? (
           <Problem error={error} retry={again} />
         ) : !answer ? (
-          <Loading text="Writing" />
+          <Loading text="Writing" progress={outcome.progress} />
         ) : (
           <>
             <Notice tone={answer.restored === answer.found ? "good" : "warn"}>

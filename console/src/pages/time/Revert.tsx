@@ -137,14 +137,14 @@ function Summary({ plan, keys, canWrite }: { plan: Plan; keys: number; canWrite:
   );
 }
 
-function Result({ answer, error, again }: ReturnType<typeof usePost<Written>> & { again: () => void }) {
+function Result({ answer, error, progress, again }: ReturnType<typeof usePost<Written>> & { again: () => void }) {
   return (
     <Card title="Result" tools={answer && <button onClick={again}>Dry run again</button>} class="grow">
       <div class="body scroll" tabIndex={0} role="group" aria-label="Steps">
         {error ? (
           <Problem error={error} retry={again} />
         ) : !answer ? (
-          <Loading text="Writing" />
+          <Loading text="Writing" progress={progress} />
         ) : (
           <>
             <Notice tone={answer.written === answer.selected ? "good" : "warn"}>

@@ -47,7 +47,8 @@ public static class DiffCommand
             var report = Report.Create(invocation);
             await using var stores = await CompareFlags.OpenAsync(invocation, reader, second, cancellation);
             var (added, changed, deleted) = (0L, 0L, 0L);
-            await foreach (var pair in stores.CompareAsync(KeySpan.Prefix(prefix), cancellation))
+            var pairs = stores.CompareAsync(KeySpan.Prefix(prefix), cancellation);
+            await foreach (var pair in invocation.Bool(KeysOnly) ? pairs : stores.WithValuesAsync(pairs, cancellation))
             {
                 (added, changed, deleted) = (pair.Before, pair.After) switch
                 {
@@ -55,14 +56,13 @@ public static class DiffCommand
                     (_, null) => (added, changed, deleted + 1),
                     _ => (added, changed + 1, deleted),
                 };
-                var values = invocation.Bool(KeysOnly) ? pair : await stores.WithValuesAsync(pair, cancellation);
                 if (report.IsText)
                 {
-                    report.Text(Text(values, invocation.Bool(KeysOnly), stores.IsOneStore));
+                    report.Text(Text(pair, invocation.Bool(KeysOnly), stores.IsOneStore));
                 }
                 else
                 {
-                    report.Record(record => Write(record, values, invocation.Bool(KeysOnly)));
+                    report.Record(record => Write(record, pair, invocation.Bool(KeysOnly)));
                 }
             }
 
@@ -87,7 +87,8 @@ public static class DiffCommand
         if (!keysOnly && pair.After is { } after)
         {
             var before = pair.Before is null ? null : ValueContent.Read(pair.Before.Value);
-            foreach (var line in ValueDifference.Lines(before, ValueContent.Read(after.Value)))
+            foreach (var line in ValueDifference.OfLeases(pair.Before, after)
+                .Concat(ValueDifference.Lines(before, ValueContent.Read(after.Value))))
             {
                 text.Append("    ").Append(line).Append('\n');
             }
@@ -108,6 +109,11 @@ public static class DiffCommand
             {
                 record.Name(name).BeginObject().Name("createRevision").Number(key.CreateRevision);
                 record.Name("modRevision").Number(key.ModRevision).Name("version").Number(key.Version);
+                if (key.Lease != 0)
+                {
+                    record.Name("lease").Number(key.Lease);
+                }
+
                 if (!keysOnly)
                 {
                     Report.WriteValue(record.Name("value"), key.Value.Span);

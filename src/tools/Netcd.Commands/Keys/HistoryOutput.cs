@@ -105,6 +105,10 @@ internal sealed class HistoryOutput(Report report, KeyAuthors? authors)
         {
             text.Append($", lease {change.Key.Lease:x16}");
         }
+        else if (_last is { IsDeletion: false, Key.Lease: not 0 })
+        {
+            text.Append(", no lease any more");
+        }
 
         // The previous version is missing because it has been compacted.
         if (change.Key.Version > 1 && (_last is null || _last.Key.Version != change.Key.Version - 1))

@@ -7,7 +7,7 @@ namespace Netcd.Commands.Objects;
 /// <summary>The flag <c>--kinds</c>, which names a file that describes more kinds.</summary>
 public static class KindsFlag
 {
-    internal const string Name = "kinds";
+    public const string Name = "kinds";
 
     public static void AddTo(FlagSet flags) => flags.String(Name, "", "a file that describes more kinds");
 

@@ -7,6 +7,8 @@ namespace Netcd.Inspect.Keys;
 /// <summary>The two sides of a comparison: two revisions of one store, or a revision each of two stores.</summary>
 public sealed class ComparedStores : IAsyncDisposable
 {
+    private const int PairsPerPage = 512;
+
     private readonly IStoreReader _first;
     private readonly IStoreReader? _second;
     private readonly RevisionRange _range;
@@ -71,6 +73,27 @@ public sealed class ComparedStores : IAsyncDisposable
         pair.Before is null ? null : await _first.FindAsync(pair.Before.Key, _range.First, cancellation),
         pair.After is null ? null : await Second.FindAsync(pair.After.Key, _range.Last, cancellation));
 
+    /// <summary>The same for many pairs, with requests for each page of them.</summary>
+    public async IAsyncEnumerable<KeyPair> WithValuesAsync(
+        IAsyncEnumerable<KeyPair> pairs, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        // The pairs of two stores have their values already.
+        await foreach (var page in pairs.Chunk(IsOneStore ? PairsPerPage : 1).WithCancellation(cancellation))
+        {
+            var keys = page.SelectMany(pair => new[] { (pair.Before, _range.First), (pair.After, _range.Last) })
+                .Where(one => IsOneStore && one.Item1 is not null)
+                .Select(static one => new KeyAt(one.Item1!.Key, one.Item2)); // Not null: it has passed the filter.
+            await using var values = _first.FindEachAsync([.. keys], cancellation).GetAsyncEnumerator(cancellation);
+            foreach (var pair in page)
+            {
+                yield return IsOneStore ? new(await ValueAsync(pair.Before), await ValueAsync(pair.After)) : pair;
+            }
+
+            async ValueTask<StoredKey?> ValueAsync(StoredKey? key) =>
+                key is not null && await values.MoveNextAsync() ? values.Current : null;
+        }
+    }
+
     public ValueTask DisposeAsync() => _second?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     // Keys are compared without their first bytes.
@@ -103,6 +126,7 @@ public sealed class ComparedStores : IAsyncDisposable
         await keys.MoveNextAsync() ? keys.Current : null;
 
     // Two stores can have different values at the same revision, and the same value at different ones.
-    private bool Differ(StoredKey old, StoredKey present) =>
-        IsOneStore ? old.ModRevision != present.ModRevision : !old.Value.Span.SequenceEqual(present.Value.Span);
+    private bool Differ(StoredKey old, StoredKey present) => IsOneStore
+        ? old.ModRevision != present.ModRevision
+        : old.Lease != present.Lease || !old.Value.Span.SequenceEqual(present.Value.Span);
 }

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Netcd.Inspect.Reading;
 
 /// <summary>A store to read: a running cluster, a stopped member's data directory, or a backup.</summary>
@@ -37,6 +39,19 @@ public interface IStoreReader : IAsyncDisposable
     /// <param name="cancellation">Stops reading.</param>
     IAsyncEnumerable<StoredKey> ReadKeysAsync(
         KeySpan span, long revision, bool withValues, CancellationToken cancellation);
+
+    /// <summary>
+    /// Returns each of many keys with its value, in their order; null for one that does not exist. A cluster gets one
+    /// request for a page of them.
+    /// </summary>
+    async IAsyncEnumerable<StoredKey?> FindEachAsync(
+        IReadOnlyList<KeyAt> keys, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        foreach (var (key, revision) in keys)
+        {
+            yield return await this.FindAsync(key, revision, cancellation);
+        }
+    }
 
     /// <summary>Returns the first keys of a span, and counts all. With a limit of 0, it only counts.</summary>
     async Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation)

@@ -1,3 +1,5 @@
+using Netcd.Inspect.Reading;
+
 namespace Netcd.Inspect.Values;
 
 /// <summary>
@@ -6,6 +8,13 @@ namespace Netcd.Inspect.Values;
 /// </summary>
 public static class ValueDifference
 {
+    /// <summary>Returns a line if two states of a key have different leases.</summary>
+    public static string[] OfLeases(StoredKey? before, StoredKey after) => (before?.Lease ?? 0) == after.Lease ? []
+        : before is null ? [$"+ (lease {LeaseText(after.Lease)})"]
+        : [$"~ (lease {LeaseText(before.Lease)} -> {LeaseText(after.Lease)})"];
+
+    public static string LeaseText(long lease) => lease == 0 ? "none" : $"{lease:x16}";
+
     /// <param name="before">The old value; null if there was none.</param>
     /// <param name="after">The new value.</param>
     public static IEnumerable<string> Lines(ValueContent? before, ValueContent after)

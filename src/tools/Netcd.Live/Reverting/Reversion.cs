@@ -4,6 +4,7 @@ using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Cluster.Restoring;
 using Netcd.Inspect.Keys;
 using Netcd.Inspect.Reading;
+using Netcd.Inspect.Values;
 
 namespace Netcd.Live.Reverting;
 
@@ -32,7 +33,11 @@ public sealed class Reversion
         (_source, _target, _options) = (source, target, options);
         _guard = new ObjectGuard(target.Reader, options.Kinds, options.Encryption);
         _objects = new DeletedObjects(source, target, _guard, _notes.Add);
-        _undeletion = new Undeletion(source, target, options.Span, _objects) { IsAll = options.IsAll };
+        _undeletion = new Undeletion(source, target, options.Span, _objects)
+        {
+            IsAll = options.IsAll,
+            OutlivesLease = false,
+        };
     }
 
     /// <summary>In the order of their keys.</summary>
@@ -54,7 +59,8 @@ public sealed class Reversion
     public bool HasMore { get; private set; }
 
     /// <summary>The number of keys whose write would harm the cluster.</summary>
-    public int Refused => _objects.Refused + _steps.Count(static step => step.Action == RevertAction.Refuse);
+    public int Refused => _objects.Refused + _steps.Count(static step => step.Action == RevertAction.Refuse)
+        + (_options.Span.IsSingle && _undeletion.LeaseNote is not null ? 1 : 0);
 
     /// <summary>Reads both states, and writes nothing.</summary>
     /// <exception cref="StoreReadException">A revision is compacted, or a store cannot be read.</exception>
@@ -74,6 +80,7 @@ public sealed class Reversion
     public async Task WriteAsync(IWorkProgress? progress, CancellationToken cancellation)
     {
         // An object may refer to one that was deleted, so those come first. Other keys may share one transaction.
+        _target.Tally.Planned = _steps.Count(static step => step.IsWritten);
         await _objects.WriteAsync(progress, cancellation);
         foreach (var step in _steps.Where(static step => step.IsWritten)
             .Where(step => step is not { Present: null, Wanted: { } deleted } || !_undeletion.IsObject(deleted))
@@ -83,6 +90,7 @@ public sealed class Reversion
                 new GuardedWrite(step.Key, step.Present?.ModRevision ?? 0)
                 {
                     Value = step.Wanted?.Value ?? default,
+                    Lease = step is { Present.Lease: not 0 } ? 0 : step.Wanted?.Lease ?? 0,
                     IsDeletion = step.Action == RevertAction.Delete,
                 },
                 cancellation);
@@ -98,6 +106,9 @@ public sealed class Reversion
         RestoreOutcome.Refused => RevertAction.Refuse,
         _ => RevertAction.Keep,
     };
+
+    private static bool HaveOneValue(StoredKey old, StoredKey present) =>
+        old.Readable.Span.SequenceEqual(present.Readable.Span);
 
     private async Task ChooseRevisionsAsync(CancellationToken cancellation)
     {
@@ -130,27 +141,23 @@ public sealed class Reversion
         var stores = ComparedStores.Of(
             _source, _options.IsFromBackup ? _target.Reader : null, new RevisionRange(Revision, ShownRevision));
         var (keys, bytes, deletions) = (0, 0L, 0);
-        await foreach (var found in stores.CompareAsync(_options.Span, cancellation))
+        bool IsWanted(KeyPair found)
         {
-            if (!_options.Selects(found.Key))
-            {
-                continue;
-            }
+            var isLeft = found.Before is null && deletions++ >= _options.DeletionsMax;
+            FirstNewKey = isLeft && NewKeys++ == 0 ? found.Key.ToArray() : FirstNewKey;
+            return !isLeft;
+        }
 
-            if (found.Before is null && deletions++ >= _options.DeletionsMax)
-            {
-                FirstNewKey = NewKeys++ == 0 ? found.Key.ToArray() : FirstNewKey;
-                continue;
-            }
-
-            var pair = stores.IsOneStore ? await stores.WithValuesAsync(found, cancellation) : found;
+        var pairs = stores.CompareAsync(_options.Span, cancellation).Where(found => _options.Selects(found.Key));
+        await foreach (var pair in stores.WithValuesAsync(pairs.Where(IsWanted), cancellation))
+        {
             var (old, present) = (Own(pair.Before), Own(pair.After));
-            if (old is not null && present is not null && old.Readable.Span.SequenceEqual(present.Readable.Span))
+            if (old is not null && present?.Lease == old.Lease && HaveOneValue(old, present))
             {
                 continue;
             }
 
-            bytes += StepBytes + (2L * found.Key.Length) + (old?.Value.Length ?? 0) + (present?.Value.Length ?? 0);
+            bytes += StepBytes + (2L * pair.Key.Length) + (old?.Value.Length ?? 0) + (present?.Value.Length ?? 0);
             HasMore = keys++ == _options.KeysMax || (keys > 1 && bytes > _options.BytesMax);
             if (HasMore)
             {
@@ -195,7 +202,25 @@ public sealed class Reversion
             : isLeased && !_options.IsAll
                 ? new(RevertAction.Keep, present, old, ["it has or had a lease, as locks do. Revert it alone"])
             : old is null ? new(RevertAction.Delete, present, null, item is null ? [] : [.. ObjectGuard.Skipped(item)])
-            : new(RevertAction.Revert, present, old, present.Lease == 0 ? [] : ["keeps its present lease"]));
+            : await StepOfChangedAsync(old, present, cancellation));
+    }
+
+    // A key keeps a present lease, whose owner counts on it. Without one, it gets its earlier lease back.
+    private async Task<RevertStep> StepOfChangedAsync(StoredKey old, StoredKey present, CancellationToken cancellation)
+    {
+        var lease = present.Lease != 0 ? present.Lease : await _target.Leases.IfRunningAsync(old.Lease, cancellation);
+        var wanted = old with { Lease = lease };
+        string[] notes = lease == 0 && old.Lease != 0 ? [$"its lease {ValueDifference.LeaseText(old.Lease)} has ended"]
+            : present.Lease == 0 ? []
+            : lease == old.Lease ? ["keeps its present lease"]
+            : [$"keeps its present lease {ValueDifference.LeaseText(lease)}, and then had "
+                + ValueDifference.LeaseText(old.Lease)];
+        return lease == present.Lease && HaveOneValue(old, present)
+                ? new(RevertAction.Keep, present, wanted, ["only its lease differs", .. notes])
+            : lease == 0 && old.Lease != 0 && !_options.IsAll
+                ? new(RevertAction.Refuse, present, wanted,
+                    [.. notes, $"it may be a lock that nobody would release. --{RemadeObjects.AllFlag} reverts it"])
+            : new(RevertAction.Revert, present, wanted, notes);
     }
 
     private async Task PlanEditedAsync(CancellationToken cancellation)
@@ -207,23 +232,22 @@ public sealed class Reversion
 
         _notes.AddRange(await _guard.EncodeAsync(_source, _edited, cancellation));
         _steps.AddRange(_edited.Select(step => new RevertStep(
-            ActionOf(step), step.Present?.Stored, Decrypted(step.Item.Stored with { Value = step.Value }),
+            ActionOf(step), step.Present?.Stored,
+            Decrypted(step.Item.Stored with { Value = step.Value, Lease = step.Present?.Stored.Lease ?? 0 }),
             step.IsWritten ? step.Item.Notes : [step.Reason])));
     }
 
     private async Task PlanDeletedAsync(CancellationToken cancellation)
     {
         var deleted = _deleted.Select(static key => (0L, key)).ToAsyncEnumerable();
-        await foreach (var (key, _, notes) in _undeletion.RunAsync(deleted, Revision, cancellation))
+        await foreach (var (key, _, lease, notes) in _undeletion.RunAsync(deleted, Revision, cancellation))
         {
-            _steps.Add(new RevertStep(
-                RevertAction.Restore, null, Decrypted(key),
-                key.Lease == 0 ? notes : [.. notes, "comes back without its lease"]));
+            _steps.Add(new RevertStep(RevertAction.Restore, null, Decrypted(key with { Lease = lease }), notes));
         }
 
         if (_undeletion.LeaseNote is { } note)
         {
-            _notes.Add($"{note}. --{RemadeObjects.AllFlag} restores all of them.");
+            _notes.Add($"{note}.");
         }
     }
 }

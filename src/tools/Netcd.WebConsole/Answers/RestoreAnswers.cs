@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -27,6 +28,8 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
 
     private const string ServiceNote =
         "For services, the API server's records of addresses and node ports are updated too.";
+
+    private static readonly TimeSpan ProgressPause = TimeSpan.FromMilliseconds(500);
 
     private readonly JsonArray _rows = [];
     private readonly List<string> _notes = [];
@@ -64,10 +67,40 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
                 "the result of the dry run has changed, so nothing was written");
         }
 
-        await write();
+        target.Tally.Planned = plan._found;
+        await WriteAsync(question, target, write);
         var answer = plan.Json();
         (answer["restored"], answer["skipped"]) = (target.Restored, target.Skipped.Count);
         await question.SendAsync(answer, plan.Command(target, writes: true));
+    }
+
+    /// <summary>Runs a write, and reports its progress. If it ends early, the error says what it has written.</summary>
+    public static async Task WriteAsync(Question question, KeyRestorer target, Func<Task> write)
+    {
+        var shown = Stopwatch.GetTimestamp();
+        target.OnWritten = async written =>
+        {
+            if (Stopwatch.GetElapsedTime(shown) >= ProgressPause)
+            {
+                // The write goes on if the page is closed.
+                shown = Stopwatch.GetTimestamp();
+                await question.SendLineAsync("progress", written)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        };
+        try
+        {
+            await write();
+        }
+        catch (Exception problem) when (
+            problem is StoreReadException or OperationCanceledException && !target.Tally.IsEmpty)
+        {
+            throw new RefusalException(
+                StatusCodes.Status502BadGateway, RefusalException.Partial,
+                $"{(problem is StoreReadException ? problem.Message : "the console was stopped")}. {target.Tally} "
+                + "A new dry run lists the rest. To undo the write, revert these keys to revision "
+                + $"{target.Tally.RevisionBefore}, and delete restored objects with kubectl");
+        }
     }
 
     public static async Task<(IStoreReader Source, KeyRestorer Target)> OpenAsync(
@@ -102,13 +135,13 @@ internal sealed class RestoreAnswers(Question question, ClusterSource cluster)
             IsOneMoment = IsOneMoment,
         };
         var shown = new HashSet<UInt128>();
-        await foreach (var (key, deletedAt, notes) in dry.RunAsync(state, End))
+        await foreach (var (key, deletedAt, _, notes) in dry.RunAsync(state, End))
         {
             string[] facts =
             [
                 HumanBytes.Format((ulong)key.Value.Length), $"the value of revision {key.ModRevision}",
                 .. deletedAt == 0 ? Array.Empty<string>() : [$"deleted at revision {deletedAt}"],
-                .. key.Lease == 0 ? Array.Empty<string>() : ["comes back without its lease"], .. notes,
+                .. notes,
             ];
             Add(key, VisibleText.Of(key.Key.Span), "restore", string.Join("; ", facts));
             if (question.Has("plan") && !dry.IsObject(key))

@@ -64,7 +64,7 @@ internal static class RevertAnswers
                 + "written differently than it was shown. Nothing was written. Make a dry run of that key alone");
         }
 
-        await plan.WriteAsync(progress: null, question.Stop);
+        await RestoreAnswers.WriteAsync(question, target, () => plan.WriteAsync(progress: null, question.Stop));
         var answer = Json(question, plan, target);
         (answer["written"], answer["selected"]) = (target.Restored, selected.Count);
         await question.SendAsync(answer, command: null);
@@ -80,7 +80,8 @@ internal static class RevertAnswers
     // Not the stored bytes, which differ each time if they are encrypted anew.
     private static string LineOf(RevertStep step) =>
         $"{UrlKey.Of(step.Key)} {step.Word}-"
-        + Convert.ToHexStringLower(SHA256.HashData((step.Wanted?.Readable ?? default).Span));
+        + Convert.ToHexStringLower(SHA256.HashData(
+            [.. BitConverter.GetBytes(step.Wanted?.Lease ?? 0), .. (step.Wanted?.Readable ?? default).Span]));
 
     private static RevertOptions Options(Question question, ClusterSource cluster) =>
         new(RestoreAnswers.SpanOf(question), () => cluster.Objects.Kinds)

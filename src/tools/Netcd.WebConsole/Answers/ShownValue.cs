@@ -68,6 +68,15 @@ internal sealed class ShownValue
     /// <summary>Returns the texts of two states of a key, for a comparison. A missing state is empty.</summary>
     public static (string Before, string After) Texts(ShownValue? before, ShownValue? after)
     {
+        var hasLeases = (before?._key.Lease ?? 0) != (after?._key.Lease ?? 0);
+        string Lease(ShownValue? value) =>
+            hasLeases && value is not null ? $"(lease {ValueDifference.LeaseText(value._key.Lease)})\n" : "";
+        var (old, present) = TextsOfValues(before, after);
+        return (Lease(before) + old, Lease(after) + present);
+    }
+
+    private static (string Before, string After) TextsOfValues(ShownValue? before, ShownValue? after)
+    {
         before?.FindManagedFields(removes: true);
         after?.FindManagedFields(removes: true);
         if (before is null || after is null || !(before.IsHidden || after.IsHidden))
@@ -83,9 +92,10 @@ internal sealed class ShownValue
 
     /// <summary>Returns the lines that <c>history</c> prints for a change.</summary>
     public static IEnumerable<string> Changes(ShownValue? before, ShownValue after) =>
-        before?.IsHidden == true || after.IsHidden
-            ? SecretValues.Changes(after._key.Key.Span, before?._content, after._content)
-            : ValueDifference.Lines(before?._content, after._content);
+        (before is null ? [] : ValueDifference.OfLeases(before._key, after._key)).Concat(
+            before?.IsHidden == true || after.IsHidden
+                ? SecretValues.Changes(after._key.Key.Span, before?._content, after._content)
+                : ValueDifference.Lines(before?._content, after._content));
 
     /// <summary>
     /// Returns whether an object of Kubernetes has <c>managedFields</c>, and removes them if asked to.

@@ -52,8 +52,13 @@ internal sealed class Dispatcher(ConsoleSource source, AccessGuard guard, Action
                 : route is null ? throw RefusalException.Missing("this source cannot answer that")
                 : route.AnswerAsync(question));
         }
-        catch (Exception) when (end.IsCancellationRequested)
+        catch (Exception problem) when (end.IsCancellationRequested)
         {
+            if (problem is RefusalException { Kind: RefusalException.Partial })
+            {
+                log(VisibleText.Of(problem.Message));
+            }
+
             // Without this, the answer would look complete.
             context.Abort();
         }

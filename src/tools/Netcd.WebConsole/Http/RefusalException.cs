@@ -10,6 +10,9 @@ namespace Netcd.WebConsole.Http;
 /// <param name="message">The text for the user.</param>
 internal sealed class RefusalException(int status, string kind, string message) : Exception(message)
 {
+    /// <summary>The kind of a write that has ended early.</summary>
+    public const string Partial = "partial";
+
     public int Status => status;
 
     public string Kind => kind;

@@ -1,7 +1,6 @@
 using Netcd.Backup.Stores;
 using Netcd.Base;
 using Netcd.CommandLine;
-using Netcd.CommandLine.Flags;
 using Netcd.CommandLine.Output;
 using Netcd.Commands.Files;
 using Netcd.Commands.Objects;
@@ -11,17 +10,17 @@ using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Reading;
 using Netcd.Live;
 using Netcd.Live.Reverting;
-using Netcd.WebConsole.Sources;
 
 namespace Netcd.Ctl.Commands.Undelete;
 
 /// <summary>Gives keys the values that they had at a revision, or in a backup.</summary>
 internal sealed class RevertCommand(Invocation invocation, RevertOptions options, KeyRestorer target)
 {
-    private const string RevisionFlag = "rev";
-    private const string PrefixFlag = "prefix";
+    public const string RevisionFlag = "rev";
+    public const string PrefixFlag = "prefix";
+    public const string DeleteFlag = "delete-new";
+
     private const string ShownFlag = "shown-at";
-    private const string DeleteFlag = "delete-new";
     private const string SecretsFlag = "show-secrets";
 
     private const string Description = """
@@ -32,9 +31,10 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
         The command shows the difference first, and then asks, or prints the command that writes it. It writes only
         keys that have not changed since the difference was shown.
 
-        With --prefix, keys that have or had a lease are left out. Objects of Kubernetes keep what the cluster
-        manages: their UID, finalizers, owners and status. Those that it keeps up to date, or whose earlier content may
-        harm it, are left out. --all writes them too.
+        A key keeps its present lease, or gets its earlier one back. It is left out if that lease has ended, and with
+        --prefix if it has or had any. Objects of Kubernetes keep what the cluster manages: their UID, finalizers,
+        owners and status. Those that it keeps up to date, or whose earlier content may harm it, are left out.
+        --all writes what is left out.
         """;
 
     private ProgramConsole Console => invocation.Console;
@@ -98,7 +98,8 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
             invocation,
             (source, target, cancellation) =>
                 new RevertCommand(invocation, options with { Encryption = EncryptionFlag.Read(invocation) }, target)
-                    .RevertAsync(source, cancellation));
+                    .RevertAsync(source, cancellation),
+            () => RestoreRun.Repeated(invocation, invocation.Changed(ShownFlag) ? [ShownFlag, Consent.Flag] : []));
     }
 
     private static string Count(long keys) => keys == 1 ? "1 key" : $"{keys} keys";
@@ -167,7 +168,6 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
 
     private async Task WriteAsync(Reversion plan, int planned, CancellationToken cancellation)
     {
-        target.Again = invocation.Changed(ShownFlag) ? $" without --{ShownFlag} and --{Consent.Flag}" : "";
         var shownNotes = plan.Notes.Count;
         using (var progress = new ProgressBar(Console, TimeProvider.System, TimeSpan.FromSeconds(1)))
         {
@@ -187,13 +187,9 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
     // A continuous backup grows, and may get a gap, so its moment is named too.
     private string Again(Reversion plan)
     {
-        var own = invocation.Command.Flags.Shown.Concat(invocation.Command.PersistentFlags.Shown)
-            .Where(static flag => flag is { IsChanged: true, Name: not (RevisionFlag or ShownFlag or Consent.Flag) })
-            .Select(static flag => flag.Text == "true" && flag.Value is BoolValue ? $"--{flag.Name}"
-                : $"--{flag.Name}={(flag.Value is ListValue list ? string.Join(',', list.Values) : flag.Text)}");
         var isOpen = options.IsFromBackup && BackupStores.IsBackup(invocation.Text(StoreFlags.From))
             && !invocation.Changed(BackupFlags.Revision) && !invocation.Changed(BackupFlags.Time);
-        var line = new ShellLine("revert").Argument(ArgumentBytes.Bytes(invocation.Arguments[0])).Flags(own)
+        var line = RestoreRun.Repeated(invocation, RevisionFlag, ShownFlag, Consent.Flag)
             .Flag($"--{RevisionFlag}", plan.Revision).Flag($"--{ShownFlag}", plan.ShownRevision)
             .Flag($"--{BackupFlags.Revision}", isOpen ? plan.Revision : 0).Flags([$"--{Consent.Flag}"]);
 

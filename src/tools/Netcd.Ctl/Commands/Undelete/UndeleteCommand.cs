@@ -14,7 +14,7 @@ using Netcd.Live;
 namespace Netcd.Ctl.Commands.Undelete;
 
 /// <summary>Restores deleted keys from a backup, or from the history that compaction has left.</summary>
-internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source, IRestoreTarget target, KeySpan span)
+internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source, KeyRestorer target, KeySpan span)
 {
     private const string RevisionFlag = "rev";
 
@@ -24,8 +24,8 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         --to-revision or --to-time, only the keys of that moment count, with the values that they had then.
 
         Without --yes, the command only shows what it would restore. It never overwrites a key that exists.
-        Restored keys have no lease, so they stay until they are deleted. That would make a lock block for good, so
-        --prefix leaves out the keys that had a lease, unless you give --all.
+        A key gets its lease back if that still runs. Otherwise it stays until it is deleted, and a lock would block
+        for good. So the keys of locks, and with --prefix all keys that had a lease, come back only with --all.
 
         Objects of Kubernetes come back as they were before their deletion began, and after their owners.
         Those that the cluster does not need or that may harm it are left out, unless you give --all.
@@ -75,7 +75,8 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         return RestoreRun.RunAsync(
             invocation,
             (source, target, cancellation) =>
-                new UndeleteCommand(invocation, source, target, span).RestoreAsync(cancellation));
+                new UndeleteCommand(invocation, source, target, span).RestoreAsync(cancellation),
+            () => RestoreRun.Repeated(invocation));
     }
 
     private static string Count(long keys) => keys == 1 ? "1 key" : $"{keys} keys";
@@ -95,14 +96,14 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
             IsOneMoment = hasMoment,
             IsAll = invocation.Bool(RemadeObjects.AllFlag),
         };
-        await foreach (var (key, deletedAt, notes) in undeletion.RunAsync(state, cancellation))
+        await foreach (var restored in undeletion.RunAsync(state, cancellation))
         {
-            Show(key, deletedAt, notes);
+            Show(restored);
         }
 
         if (undeletion.LeaseNote is { } note)
         {
-            invocation.Console.WriteErrorLine($"{note}. --{RemadeObjects.AllFlag} restores all of them.");
+            invocation.Console.WriteErrorLine($"{note}.");
         }
 
         if (_found == 0)
@@ -115,6 +116,7 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
 
         if (_writes)
         {
+            target.Tally.Planned = _found;
             using var progress = new ProgressBar(invocation.Console, TimeProvider.System, TimeSpan.FromSeconds(1));
             await objects.WriteAsync(progress, cancellation);
         }
@@ -131,10 +133,11 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
         }
     }
 
-    private void Show(StoredKey key, long deletedAt, IReadOnlyList<string> notes)
+    private void Show(RestoredKey restored)
     {
+        var (key, deletedAt, _, notes) = restored;
         _found++;
-        _leases += key.Lease == 0 ? 0 : 1;
+        _leases += restored.LosesLease ? 1 : 0;
         invocation.Console.WriteLine(
             $"{VisibleText.Of(key.Key.Span)} ({HumanBytes.Format((ulong)key.Value.Length)}, "
             + (deletedAt == 0 ? $"written at revision {key.ModRevision}" : $"deleted at revision {deletedAt}")

@@ -24,6 +24,9 @@ public sealed class DecryptingReader(IStoreReader store, EncryptionConfig? confi
         KeySpan span, long revision, bool withValues, CancellationToken cancellation) =>
         store.ReadKeysAsync(span, revision, withValues, cancellation).Select(Decrypt);
 
+    public IAsyncEnumerable<StoredKey?> FindEachAsync(IReadOnlyList<KeyAt> keys, CancellationToken cancellation) =>
+        store.FindEachAsync(keys, cancellation).Select(key => key is null ? null : Decrypt(key));
+
     public Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation) =>
         store.ReadPageAsync(span, revision, limit, cancellation);
 

@@ -14,23 +14,31 @@ internal static class DeletionMark
     public static async Task UndoAsync(IStoreReader source, List<SavedObject> objects, CancellationToken cancellation)
     {
         var oldest = (await source.GetStateAsync(cancellation)).CompactRevision;
+        List<int> marked = [.. Enumerable.Range(0, objects.Count).Where(index => objects[index].IsMarked)];
 
-        // A continuous backup builds a database for a revision, which then serves the earlier ones too. So the
-        // revisions are read in falling order.
-        var marked = new PriorityQueue<int, long>(objects.Index().Where(one => one.Item.IsMarked)
-            .Select(one => (one.Index, -one.Item.Stored.ModRevision)));
-        while (marked.TryDequeue(out var index, out _))
+        // Each round goes back by one write. A continuous backup builds a database for a revision, which then serves
+        // the earlier ones too. So the revisions are read in falling order.
+        for (var open = marked; open.Count > 0;)
         {
-            var earlier = objects[index];
-            if (earlier is { IsMarked: true, Stored: { Version: > 1 } key } && key.ModRevision > oldest
-                && await source.FindAsync(key.Key, key.ModRevision - 1, cancellation) is { } before
-                && earlier.With(before) is { Problem: null } readable)
+            var round = open.Select(index => (Index: index, Key: objects[index].Stored))
+                .Where(one => one.Key.Version > 1 && one.Key.ModRevision > oldest)
+                .OrderByDescending(static one => one.Key.ModRevision).ToList();
+            var states = source.FindEachAsync(
+                [.. round.Select(static one => new KeyAt(one.Key.Key, one.Key.ModRevision - 1))], cancellation);
+            open = [];
+            await foreach (var (number, before) in states.Index())
             {
-                objects[index] = readable;
-                marked.Enqueue(index, -before.ModRevision);
-                continue;
+                var index = round[number].Index;
+                if (before is not null && objects[index].With(before) is { Problem: null } readable)
+                {
+                    objects[index] = readable;
+                    open.AddRange(readable.IsMarked ? [index] : []);
+                }
             }
+        }
 
+        foreach (var earlier in marked.Select(index => objects[index]))
+        {
             earlier.Notes.Add(earlier.IsMarked
                 ? "its state before the deletion began is compacted, so only the mark is removed. Finalizers and "
                     + "status may differ"

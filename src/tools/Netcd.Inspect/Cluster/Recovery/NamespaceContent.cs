@@ -21,16 +21,15 @@ internal static class NamespaceContent
         {
             foreach (var folder in await FindFoldersAsync(registry.Reader, prefix, space, revision, cancellation))
             {
-                await AddAsync(prefix, KeySpan.Prefix(Encoding.UTF8.GetBytes(folder)));
+                var span = KeySpan.Prefix(Encoding.UTF8.GetBytes(folder));
+                await AddAsync(prefix, registry.Reader.ReadKeysAsync(span, revision, withValues: true, cancellation));
             }
         }
 
         var needed = objects.Select(NeededBy).OfType<string>().Prepend($"namespaces/{space}");
-        foreach (var path in needed.Distinct(StringComparer.Ordinal).ToList())
-        {
-            await AddAsync(registry.Prefix, KeySpan.Single(Encoding.UTF8.GetBytes($"{registry.Prefix}/{path}")));
-        }
-
+        var keys = needed.Distinct(StringComparer.Ordinal)
+            .Select(path => new KeyAt(Encoding.UTF8.GetBytes($"{registry.Prefix}/{path}"), revision));
+        await AddAsync(registry.Prefix, registry.Reader.FindEachAsync([.. keys], cancellation).OfType<StoredKey>());
         if (objects.TrueForAll(IsInEveryNamespace))
         {
             await moment.TellOfMissingAsync(cancellation);
@@ -38,9 +37,8 @@ internal static class NamespaceContent
 
         return objects;
 
-        async Task AddAsync(string prefix, KeySpan span) => objects.AddRange(
-            await registry.Reader.ReadKeysAsync(span, revision, withValues: true, cancellation)
-                .Select(key => SavedObject.At(key, prefix, registry.Kinds)).OfType<SavedObject>()
+        async Task AddAsync(string prefix, IAsyncEnumerable<StoredKey> found) => objects.AddRange(
+            await found.Select(key => SavedObject.At(key, prefix, registry.Kinds)).OfType<SavedObject>()
                 .ToListAsync(cancellation));
     }
 
@@ -55,7 +53,8 @@ internal static class NamespaceContent
         is (ResourceWords.Namespaces or "events", _) or (ResourceWords.Accounts, "default")
         or (ResourceWords.ConfigMaps, "kube-root-ca.crt" or "openshift-service-ca.crt");
 
-    private static string? NeededBy(SavedObject item) =>
+    /// <summary>The path of a claim's volume, or of a custom resource's definition.</summary>
+    public static string? NeededBy(SavedObject item) =>
         item.Resource == ResourceWords.Claims && item.Read()["spec"]["volumeName"].Text is { Length: > 0 } volume
             ? $"{ResourceWords.Volumes}/{volume}"
             : DefinitionOf(item);

@@ -14,7 +14,9 @@ public interface IRestoreTarget
     /// <summary>Keys that were not written, because somebody else created them in the meantime.</summary>
     IReadOnlyList<ReadOnlyMemory<byte>> Skipped { get; }
 
-    /// <summary>Creates a key without a lease, unless it exists. Keys are written in order, several at once.</summary>
+    /// <summary>
+    /// Creates a key unless it exists, with its lease if that still runs. Keys are written in order, several at once.
+    /// </summary>
     Task AddAsync(StoredKey key, CancellationToken cancellation);
 
     /// <summary>Writes all keys that were added.</summary>

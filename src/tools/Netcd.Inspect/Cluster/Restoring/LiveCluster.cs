@@ -57,9 +57,31 @@ internal sealed class LiveCluster(
                 : null;
     }
 
-    /// <summary>Returns the store's object with the same key; null if there is none.</summary>
-    public async Task<SavedObject?> FindSameAsync(SavedObject item) =>
-        await reader.FindAsync(item.Stored.Key, 0, cancellation) is { } stored ? item.With(stored) : null;
+    /// <summary>Reads objects in pages, before <see cref="FindAsync"/> would ask for them one by one.</summary>
+    public async Task ReadAheadAsync(IEnumerable<(SavedObject Near, string Path)> paths)
+    {
+        var wanted = paths.Where(one => Planned(one.Near, one.Path) is null)
+            .Select(static one => (Prefix: PrefixOf(one.Near), Key: $"{PrefixOf(one.Near)}/{one.Path}"))
+            .Distinct().Where(one => !_found.ContainsKey(one.Key)).ToList();
+        try
+        {
+            await foreach (var (index, stored) in reader.FindEachAsync(
+                [.. wanted.Select(static one => new KeyAt(Encoding.UTF8.GetBytes(one.Key), 0))], cancellation).Index())
+            {
+                _found[wanted[index].Key] =
+                    Task.FromResult(stored is null ? null : SavedObject.At(stored, wanted[index].Prefix, kinds));
+            }
+        }
+        catch (StoreReadException problem) when (problem.IsDenied)
+        {
+            // The check that needs such an object finds that out itself.
+        }
+    }
+
+    /// <summary>Returns the store's object with the same key for each object; null if there is none.</summary>
+    public IAsyncEnumerable<SavedObject?> FindSameAsync(List<SavedObject> items) =>
+        reader.FindEachAsync([.. items.Select(static item => new KeyAt(item.Stored.Key, 0))], cancellation)
+            .Select((stored, index) => stored is null ? null : items[index].With(stored));
 
     /// <summary>
     /// Whether another store is known to be of another cluster. The ID of kube-system tells them apart.

@@ -48,11 +48,12 @@ public sealed class RestorePlan
     /// <param name="source">The store that the objects are from.</param>
     public async Task PrepareAsync(IStoreReader source)
     {
-        foreach (var step in Steps)
+        await foreach (var (index, present) in _live.FindSameAsync([.. Steps.Select(step => step.Item)]).Index())
         {
-            await CheckKeyAsync(step);
+            CheckKey(Steps[index], present);
         }
 
+        await ReadRelatedAsync();
         await ForEachAsync(resource: null, CheckPlaceAsync);
         await ForEachAsync(ResourceWords.Secrets, CheckTokenAsync);
         await ForEachAsync(ResourceWords.Claims, step => VolumeLinks.CheckClaimAsync(_live, step));
@@ -138,9 +139,34 @@ public sealed class RestorePlan
         }
     }
 
-    private async Task CheckKeyAsync(RestoreStep step)
+    private async Task ReadRelatedAsync()
     {
-        if (await _live.FindSameAsync(step.Item) is { } present)
+        List<(SavedObject, string)> related = [];
+        foreach (var item in Written.Select(step => step.Item))
+        {
+            List<string?> paths =
+            [
+                item.Place.Namespace.Length > 0 ? $"{ResourceWords.Namespaces}/{item.Place.Namespace}" : null,
+                NamespaceContent.NeededBy(item), ResourceWords.IsToken(item) ? AccountOf(item) : null,
+                item.Resource == ResourceWords.Volumes ? VolumeLinks.ClaimOf(item.Read()) : null,
+            ];
+            foreach (var owner in item.Owners)
+            {
+                paths.Add(await _live.PathOfAsync(item, owner));
+            }
+
+            related.AddRange(paths.OfType<string>().Select(path => (item, path)));
+        }
+
+        await _live.ReadAheadAsync(related);
+    }
+
+    private static string AccountOf(SavedObject token) => $"{ResourceWords.Accounts}/{token.Place.Namespace}/"
+        + token.Read()["metadata"]["annotations"][ResourceWords.AccountName].Text;
+
+    private static void CheckKey(RestoreStep step, SavedObject? present)
+    {
+        if (present is not null)
         {
             step.IsTaken = true;
             step.Skip(
@@ -205,13 +231,12 @@ public sealed class RestorePlan
     private async Task CheckTokenAsync(RestoreStep step)
     {
         var item = step.Item;
-        var annotations = item.Read()["metadata"]["annotations"];
-        var path = $"{ResourceWords.Accounts}/{item.Place.Namespace}/{annotations[ResourceWords.AccountName].Text}";
         if (!ResourceWords.IsToken(item))
         {
             return;
         }
 
+        var (annotations, path) = (item.Read()["metadata"]["annotations"], AccountOf(item));
         var account = _live.Planned(item, path)?.Item ?? await _live.FindAsync(item, path);
         if (account is null)
         {

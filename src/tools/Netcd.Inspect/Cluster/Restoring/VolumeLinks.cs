@@ -64,7 +64,7 @@ internal static class VolumeLinks
             return;
         }
 
-        var path = $"{ResourceWords.Claims}/{reference["namespace"].Text}/{reference["name"].Text}";
+        var path = ClaimOf(content);
         var planned = live.Planned(item, path);
         var claim = planned?.Item ?? await live.FindAsync(item, path);
         step.Depth = Math.Max(step.Depth, planned?.Depth ?? 0);
@@ -83,6 +83,11 @@ internal static class VolumeLinks
             item.Notes.Add($"it was deleted, and its reclaim policy is not Retain, {DataIsGone}");
         }
     }
+
+    /// <summary>The path of the claim that a volume remembers.</summary>
+    public static string ClaimOf(ObjectPart volume) => string.Join(
+        '/', ResourceWords.Claims, volume["spec"]["claimRef"]["namespace"].Text,
+        volume["spec"]["claimRef"]["name"].Text);
 
     private static bool Destroys(ObjectPart volume) =>
         volume["spec"]["persistentVolumeReclaimPolicy"].Text is "Delete" or "Recycle";

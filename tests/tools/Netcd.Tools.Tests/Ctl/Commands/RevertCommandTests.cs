@@ -73,6 +73,51 @@ public sealed class RevertCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_lease_that_was_dropped_is_a_difference_and_comes_back()
+    {
+        var lease = (await _cluster.Client.Leases.GrantAsync(3600)).ID;
+        var good = (await Kv.PutAsync("/leader", "a", new PutOptions { Lease = lease })).Header.Revision;
+        await PutAllAsync("a", "leader");
+        Assert.StartsWith($"~ /leader\n    ~ (lease {lease:x16} -> none)\n", (await RunAsync("diff", $"--rev={good}..")).Output, StringComparison.Ordinal);
+        Assert.Contains("no lease any more", (await RunAsync("history", "/leader")).Output, StringComparison.Ordinal);
+        Assert.StartsWith("keep /leader (it has or had a lease", (await RunAsync("revert", "--prefix", "/", $"--rev={good}", "--yes")).Output, StringComparison.Ordinal);
+        Assert.StartsWith($"revert /leader\n    ~ (lease none -> {lease:x16})\n", (await RunAsync("revert", "/leader", $"--rev={good}", "--yes")).Output, StringComparison.Ordinal);
+        Assert.Equal(lease, (await Kv.GetAsync("/leader")).Kvs[0].Lease);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_value_whose_lease_has_ended_comes_back_only_with_all(bool isReplaced)
+    {
+        var lease = (await _cluster.Client.Leases.GrantAsync(3600)).ID;
+        var good = (await Kv.PutAsync("/leader", "a", new PutOptions { Lease = lease })).Header.Revision;
+        await _cluster.Client.Leases.RevokeAsync(lease);
+        await PutAllAsync("nobody", isReplaced ? ["leader"] : []);
+        var before = await KeysAsync();
+        var refused = await RunAsync("revert", "/leader", $"--rev={good}", "--yes");
+        Assert.Equal((1, before), (refused.Code, await KeysAsync()));
+        Assert.Contains("--all", refused.Output + refused.Error, StringComparison.Ordinal);
+        Assert.Equal((0, "/leader=a"), ((await RunAsync("revert", "/leader", $"--rev={good}", "--yes", "--all")).Code, await KeysAsync()));
+    }
+
+    [Fact]
+    public async Task Of_many_keys_each_gets_its_own_lease_back_if_that_runs()
+    {
+        List<long> leases = [];
+        for (var number = 10; number < 30; number++)
+        {
+            leases.Add((await _cluster.Client.Leases.GrantAsync(3600)).ID);
+            await Kv.PutAsync($"/{number}", "v", new PutOptions { Lease = leases[^1] });
+        }
+
+        var good = (await Kv.DeleteAsync("/", new DeleteOptions { IsPrefix = true })).Header.Revision - 1;
+        await Task.WhenAll(leases.Where((_, index) => index % 3 == 0).Select(lease => _cluster.Client.Leases.RevokeAsync(lease)));
+        Assert.Equal(0, (await RunAsync("revert", "--prefix", "/", $"--rev={good}", "--yes", "--all")).Code);
+        Assert.Equal(leases.Select((lease, index) => index % 3 == 0 ? 0 : lease), (await Kv.GetAsync("/", new() { IsPrefix = true })).Kvs.Select(pair => pair.Lease));
+    }
+
+    [Fact]
     public async Task A_compacted_value_comes_from_a_backup_as_it_was_shown_although_that_grows()
     {
         using var directory = new TemporaryDirectory();

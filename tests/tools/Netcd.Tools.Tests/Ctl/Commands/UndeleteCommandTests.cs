@@ -89,6 +89,21 @@ public sealed class UndeleteCommandTests : IAsyncLifetime
         Assert.Equal(flags == "--prefix", result.Error.Contains("left out 1 key that had a lease, such as /app/lock", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("/app/service", "--yes", true)]
+    [InlineData("/app/LEASE",   "--yes", false)]
+    [InlineData("/app/LEASE",   "--all", true)]
+    public async Task A_key_gets_a_running_lease_back_but_a_released_lock_needs_all(string key, string flag, bool isRestored)
+    {
+        var lease = (await _cluster.Client.Leases.GrantAsync(3600)).ID;
+        key = key.Replace("LEASE", $"{lease:x}", StringComparison.Ordinal);
+        await Kv.PutAsync(key, "v", new PutOptions { Lease = lease });
+        await Kv.DeleteAsync(key);
+        var result = await RunAsync("undelete", key, "--yes", flag);
+        Assert.Equal(isRestored ? [lease] : [], (await Kv.GetAsync(key)).Kvs.Select(pair => pair.Lease));
+        Assert.Contains(isRestored ? "comes back with its lease" : "It may be a lock", result.Output + result.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Objects_that_Kubernetes_would_delete_again_are_named()
     {
