@@ -6,8 +6,15 @@ import { Empty, Loaded, Loading } from "../../parts/Status.tsx";
 import { here, type Route } from "../../router.ts";
 import { keyName } from "../../text.ts";
 
+interface SearchAnswer {
+  keys: string[];
+  /** One for each key; null if its name matches. */
+  excerpts: ([before: string, match: string, after: string] | null)[];
+  hasMore: boolean;
+}
+
 export function Matches({ query: { text, values, root, rev, key } }: { query: Route["query"] }) {
-  const search = useQuery<{ keys: string[]; hasMore: boolean }>("search", { text, values, rev, prefix: root });
+  const search = useQuery<SearchAnswer>("search", { text, values, rev, prefix: root });
   return (
     <>
       <div class="bar">
@@ -27,10 +34,10 @@ export function Matches({ query: { text, values, root, rev, key } }: { query: Ro
       </div>
       <div class="scroll">
         <Loaded query={search}>
-          {({ keys }) => (
+          {({ keys, excerpts }) => (
             <>
-              <ul class="links">
-                {keys.map((one) => (
+              <ul class="links matches">
+                {keys.map((one, at) => (
                   <li key={one}>
                     <a
                       href={here({ key: one, prefix: null, before: null, a: null, b: null })}
@@ -38,6 +45,13 @@ export function Matches({ query: { text, values, root, rev, key } }: { query: Ro
                     >
                       {keyName(one.slice(0, 1000))}
                     </a>
+                    {excerpts[at] && (
+                      <code>
+                        {excerpts[at][0]}
+                        <mark>{excerpts[at][1]}</mark>
+                        {excerpts[at][2]}
+                      </code>
+                    )}
                   </li>
                 ))}
               </ul>

@@ -72,13 +72,13 @@ internal static class KeyAnswers
             && new ShellLine("grep -iF").Argument(text).Text() is { } filter && !question.Has("values")
             ? $"{list} | {filter}"
             : null;
-        var found = new List<string>();
+        var found = new List<(string Key, Excerpt? Excerpt)>();
         var sent = Stopwatch.GetTimestamp();
-        await foreach (var key in MatchingKeys.FindAsync(
+        await foreach (var (key, excerpt) in MatchingKeys.FindAsync(
             reader, (KeySpan.Prefix(prefix), question.Revision), text, question.Has("values"),
             question.Source.Objects.Kinds, question.Cancellation))
         {
-            found.Add(UrlKey.Of(key.Key));
+            found.Add((UrlKey.Of(key.Key), excerpt));
             if (found.Count > MatchesMax)
             {
                 break;
@@ -94,7 +94,14 @@ internal static class KeyAnswers
         await SendAsync();
 
         Task SendAsync() => question.SendAsync(
-            new() { ["keys"] = Question.List(found.Take(MatchesMax)), ["hasMore"] = found.Count > MatchesMax },
+            new()
+            {
+                ["keys"] = Question.List(found.Take(MatchesMax), static one => one.Key),
+                ["excerpts"] = Question.List(found.Take(MatchesMax), static one => one.Excerpt is { } excerpt
+                    ? new JsonArray(excerpt.Before, excerpt.Match, excerpt.After)
+                    : null),
+                ["hasMore"] = found.Count > MatchesMax,
+            },
             command);
     }
 }
