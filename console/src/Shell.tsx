@@ -12,7 +12,7 @@ import { TimeMachine } from "./pages/time/TimeMachine.tsx";
 import { Icon, type IconName } from "./parts/Icon.tsx";
 import { Empty, Loaded } from "./parts/Status.tsx";
 import { href, useRoute, type Route } from "./router.ts";
-import { SourceContext, type Source } from "./source.ts";
+import { SourceContext, type Identity, type Source } from "./source.ts";
 
 interface Page {
   path: string;
@@ -44,11 +44,15 @@ function shortName({ kind, name }: Source): string {
 export function Shell() {
   const route = useRoute();
   const source = useQuery<Source>("source");
+  const isCluster = source.data?.kind === "cluster";
+  const identity = useQuery<Identity>("identity", isCluster ? {} : null, 30_000).data;
+  const [names, id] = [identity?.names.join(", "), identity?.id && `ID ${identity.id}`];
+  const fullName = [names, id, source.data?.name].filter(Boolean).join(" · ");
   const page = pages.find((one) => one.path === route.page);
   const main = useRef<HTMLElement>(null);
   useEffect(() => {
-    document.title = [page?.title, source.data?.name, "netcd"].filter(Boolean).join(" · ");
-  }, [page, source.data]);
+    document.title = [page?.title, fullName, "netcd"].filter(Boolean).join(" · ");
+  }, [page, fullName]);
   useEffect(() => {
     if (main.current) main.current.scrollTop = 0;
   }, [page]);
@@ -62,10 +66,16 @@ export function Shell() {
           <img src="/icon.svg" alt="" width="26" height="26" />
           netcd
         </a>
-        <div class="source" title={source.data?.name}>
+        <div class="source" title={fullName}>
           <span>
             {source.data && `${kindNames[source.data.kind]} · ${source.data.canWrite ? "may write" : "read-only"}`}
           </span>
+          {isCluster && (
+            <>
+              <strong>{names}</strong>
+              <span class="id">{id}</span>
+            </>
+          )}
           <code>{source.data && shortName(source.data)}</code>
         </div>
         <nav aria-label="Pages">

@@ -10,6 +10,13 @@ export interface Source {
   backup?: Source | null;
 }
 
+/** What a cluster tells about itself. Both are empty until it has answered. */
+export interface Identity {
+  id: string;
+  /** The names of its members. */
+  names: string[];
+}
+
 export const SourceContext = createContext<Source>({ kind: "file", name: "", canWrite: false });
 
 export const useSource = (): Source => useContext(SourceContext);

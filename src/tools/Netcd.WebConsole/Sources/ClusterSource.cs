@@ -61,10 +61,13 @@ public sealed class ClusterSource(
 
     private PulseAnswers Pulse { get; } = new();
 
+    private IdentityAnswers Identity { get; } = new();
+
     internal override IEnumerable<ApiRoute> Routes() =>
     [
         .. base.Routes(),
         new("doctor", question => DoctorAnswers.OfClusterAsync(question, this)),
+        new("identity", question => Identity.AnswerAsync(question, this)),
         new("pulse", question => Pulse.AnswerAsync(question, this)),
         new("clients", question => ClientAnswers.ListAsync(question, this)),
         new("recent", question => LiveAnswers.FollowAsync(question, this)),
