@@ -12,6 +12,8 @@ interface Change {
   /** 0 for a deletion. */
   version: number;
   time: number | null;
+  /** Null unless an access log names one. */
+  author: string | null;
   summary: string | null;
   lines: string[];
   moreLines: number;
@@ -56,7 +58,7 @@ export function History({ path, before, secret }: { path: string; before?: strin
 }
 
 function Step({
-  change: { revision, version, time, summary, lines, moreLines },
+  change: { revision, version, time, author, summary, lines, moreLines },
   oldest,
 }: {
   change: Change;
@@ -68,7 +70,9 @@ function Step({
       <div class="actions">
         <strong>Revision {revision}</strong>
         <ChangeBadge change={version === 0 ? "deleted" : version === 1 ? "created" : "changed"} />
-        <span class="muted grow">{[time && dateTime(time), summary].filter(Boolean).join(" · ")}</span>
+        <span class="muted grow">
+          {[time && dateTime(time), summary, author && `by ${author}`].filter(Boolean).join(" · ")}
+        </span>
         <span class="actions">
           {version > 0 && <a href={here({ rev: Math.max(revision, oldest), tab: null, before: null })}>Value</a>}
           {revision > oldest && <a href={here({ a: revision - 1, b: revision })}>Side by side</a>}

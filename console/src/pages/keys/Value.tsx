@@ -23,6 +23,8 @@ interface ValueAnswer {
   formats: string[];
   format: string;
   content: string;
+  /** Whether the content lacks its end, because the document is too long to show. */
+  isCut: boolean;
 }
 
 const titles: Partial<Record<string, string>> = { yaml: "YAML", json: "JSON", text: "Text", hex: "Hex" };
@@ -36,18 +38,22 @@ export function Value({
   view: Route["query"];
   secret: Secrecy;
 }) {
-  const query = useQuery<ValueAnswer>("value", { key: path, rev, format, managed, reveal: secret.isRevealed });
+  const parameters = { key: path, rev, format, managed, reveal: secret.isRevealed };
+  const query = useQuery<ValueAnswer>("value", parameters);
   const [failure, setFailure] = useState<Failure | undefined>();
-  const download = () =>
-    void ask<ValueAnswer>(
-      apiUrl("value", { key: path, rev, format: "hex", reveal: secret.isRevealed }),
-      AbortSignal.timeout(60_000),
-      ({ answer, error }) => {
-        const isHidden = answer && answer.format !== "hex";
-        setFailure(isHidden ? { kind: "conflict", message: "the value has become a secret" } : error);
-        if (answer && !isHidden) save(path, answer.content);
-      },
-    );
+  const download = async ({ format, content, isCut, modRevision }: ValueAnswer) => {
+    const pieces = isCut ? [] : [format === "hex" ? Uint8Array.from(atob(content), (c) => c.charCodeAt(0)) : content];
+    let problem: Failure | undefined;
+    if (isCut) {
+      const url = apiUrl("document", { ...parameters, format, shown: modRevision });
+      await ask<{ content: string }>(url, new AbortController().signal, ({ answer, error }) => {
+        if (answer) pieces.push(answer.content);
+        problem ??= error;
+      });
+    }
+    setFailure(problem);
+    if (!problem) save(path, format, pieces);
+  };
   const isPresent = useSource().kind === "cluster" && !rev && !backup;
   const shown = query.error?.kind === "missing" ? 0 : query.data?.modRevision;
   return (
@@ -89,11 +95,14 @@ export function Value({
                       <a href={here({ managed: !managed })}>{managed ? "Hide" : "Show"} managedFields</a>
                     )}
                     {value.format !== "hex" && <CopyButton text={value.content} label="Copy the value" />}
-                    {value.formats.includes("hex") && (
-                      <button class="quiet" title="Download" aria-label="Download the value" onClick={download}>
-                        <Icon name="download" />
-                      </button>
-                    )}
+                    <button
+                      class="quiet"
+                      title="Download"
+                      aria-label="Download the value"
+                      onClick={() => void download(value)}
+                    >
+                      <Icon name="download" />
+                    </button>
                   </div>
                   {value.content ? (
                     <Code format={value.format} content={value.content} />
@@ -130,13 +139,14 @@ function News({ path, shown, show }: { path: string; shown: number; show: () => 
   );
 }
 
-/** Saves bytes in a file that is named after the last part of their key. */
-function save(path: string, base64: string): void {
-  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+/** Saves a file that is named after the last part of a key. Stored bytes get no extension. */
+function save(path: string, format: string, pieces: BlobPart[]): void {
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
-  const name = keyName(path.slice(path.lastIndexOf("/") + 1)).replace(/[^\p{L}\p{N}._-]/gu, "_");
-  link.download = name.slice(-100).replace(/^\.+/, "") || "value";
+  link.href = URL.createObjectURL(new Blob(pieces, { type: "application/octet-stream" }));
+  const last = keyName(path.slice(path.lastIndexOf("/") + 1)).replace(/[^\p{L}\p{N}._-]/gu, "_");
+  const name = last.slice(-100).replace(/^\.+/, "") || "value";
+  const extension = format === "hex" ? "" : format === "text" ? ".txt" : `.${format}`;
+  link.download = name.endsWith(extension) ? name : name + extension;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }

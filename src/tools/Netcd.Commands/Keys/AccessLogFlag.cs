@@ -7,10 +7,11 @@ using Netcd.Inspect.Reading;
 
 namespace Netcd.Commands.Keys;
 
-/// <summary><c>--access-log</c> of <c>history</c>: the files that name the authors of changes.</summary>
+/// <summary><c>--access-log</c> of <c>history</c> and <c>console</c>: the files that name authors.</summary>
 internal static class AccessLogFlag
 {
-    private const string Name = "access-log";
+    public const string Name = "access-log";
+
     private const string Compressed = ".gz";
     private const string TimeFormat = "yyyy-MM-ddTHH-mm-ss.fff";
 
@@ -20,21 +21,37 @@ internal static class AccessLogFlag
         return command;
     }
 
-    /// <summary>Null without the flag.</summary>
-    public static async Task<KeyAuthors?> ReadAsync(
-        Invocation invocation, IStoreReader store, ReadOnlyMemory<byte> key, CancellationToken cancellation)
+    /// <summary>Returns the files that the flag names; null without the flag.</summary>
+    public static IReadOnlyList<string>? Names(Invocation invocation)
     {
         if (!invocation.Changed(Name))
         {
             return null;
         }
 
-        var (console, names) = (invocation.Console, invocation.List(Name));
-        if (names.Count == 0 || names.Contains(""))
-        {
-            throw new ExitException(ExitCodes.BadArguments, $"empty string is passed to --{Name} option");
-        }
+        var names = invocation.List(Name);
+        return names.Count == 0 || names.Contains("")
+            ? throw new ExitException(ExitCodes.BadArguments, $"empty string is passed to --{Name} option")
+            : names;
+    }
 
+    /// <summary>Null without the flag.</summary>
+    public static async Task<KeyAuthors?> ReadAsync(
+        Invocation invocation, IStoreReader store, ReadOnlyMemory<byte> key, CancellationToken cancellation)
+    {
+        var console = invocation.Console;
+        return Names(invocation) is { } names
+            ? await ReadAsync(
+                names, store, key, text => console.WriteErrorLine($"Warning: {text}"), console, cancellation)
+            : null;
+    }
+
+    /// <summary>Reads logs and their rotated files, and shows its progress if it is given a terminal.</summary>
+    /// <exception cref="ExitException">A file or its directory cannot be read.</exception>
+    public static async Task<KeyAuthors> ReadAsync(
+        IReadOnlyList<string> names, IStoreReader store, ReadOnlyMemory<byte> key, Action<string> warn,
+        ProgramConsole? terminal, CancellationToken cancellation)
+    {
         var state = await store.GetStateAsync(cancellation);
         var compacted = state.CompactRevision;
         var oldest = compacted > 0 ? await store.FindAsync(key, compacted, cancellation) : null;
@@ -47,29 +64,30 @@ internal static class AccessLogFlag
         HashSet<string> read = new(StringComparer.Ordinal);
         foreach (var path in names.SelectMany(static name => Rotated(name).Prepend(name)))
         {
-            if (read.Add(Path.GetFullPath(path)))
+            if (read.Add(Path.GetFullPath(path))
+                && await ReadAsync(terminal, authors, path, isGiven: names.Contains(path), cancellation) is { } warning)
             {
-                await ReadAsync(console, authors, path, isGiven: names.Contains(path), cancellation);
+                warn($"{VisibleText.Of(path)} {warning}");
             }
         }
 
         if (authors.DroppedLines > 0)
         {
-            console.WriteErrorLine($"Warning: members have dropped {authors.DroppedLines} lines of these logs");
+            warn($"members have dropped {authors.DroppedLines} lines of these logs");
         }
 
         return authors;
     }
 
-    private static async Task ReadAsync(
-        ProgramConsole console, KeyAuthors authors, string path, bool isGiven, CancellationToken cancellation)
+    // Returns a warning about the file; null if there is none.
+    private static async Task<string?> ReadAsync(
+        ProgramConsole? terminal, KeyAuthors authors, string path, bool isGiven, CancellationToken cancellation)
     {
-        string? warning;
         try
         {
-            if (console.IsErrorTerminal)
+            if (terminal is { IsErrorTerminal: true })
             {
-                console.ShowProgress($"Reading {VisibleText.Of(path)}");
+                terminal.ShowProgress($"Reading {VisibleText.Of(path)}");
             }
 
             await using var file = new FileStream(
@@ -77,20 +95,20 @@ internal static class AccessLogFlag
             await using var log = path.EndsWith(Compressed, StringComparison.Ordinal)
                 ? new GZipStream(file, CompressionMode.Decompress)
                 : (Stream)file;
-            warning = await authors.ReadAsync(log, cancellation) ? null : "has no line of an access log";
+            return await authors.ReadAsync(log, cancellation) ? null : "has no line of an access log";
         }
         catch (FileNotFoundException) when (isGiven && Rotated(path).Any())
         {
             // logrotate has renamed it, and there was no line since.
-            warning = null;
+            return null;
         }
         catch (FileNotFoundException) when (!isGiven)
         {
-            warning = "was deleted meanwhile";
+            return "was deleted meanwhile";
         }
         catch (InvalidDataException)
         {
-            warning = "is damaged, so a part of it was not read";
+            return "is damaged, so a part of it was not read";
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
@@ -98,12 +116,7 @@ internal static class AccessLogFlag
         }
         finally
         {
-            console.HideProgress();
-        }
-
-        if (warning is not null)
-        {
-            console.WriteErrorLine($"Warning: {VisibleText.Of(path)} {warning}");
+            terminal?.HideProgress();
         }
     }
 

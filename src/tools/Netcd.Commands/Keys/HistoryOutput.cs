@@ -67,7 +67,7 @@ internal sealed class HistoryOutput(Report report, KeyAuthors? authors)
         _ => "",
     };
 
-    private static string Who(KeyAuthor author)
+    public static string Who(KeyAuthor author)
     {
         var name = author.User.Length == 0 || author.User == author.Certificate ? author.Certificate
             : author.Certificate.Length == 0 ? author.User

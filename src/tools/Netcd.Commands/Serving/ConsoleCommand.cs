@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Flags;
 using Netcd.Commands.Files;
+using Netcd.Commands.Keys;
 using Netcd.Commands.Objects;
 using Netcd.Inspect.Reading;
 using Netcd.WebConsole;
@@ -34,7 +35,7 @@ public static class ConsoleCommand
         command.Flags.String(PrefixFlag, "", "the API server's --etcd-prefix (empty: find it, usually /registry)");
         KindsFlag.AddTo(command.Flags);
         EncryptionFlag.AddTo(command.Flags);
-        return StoreFlags.AddTo(command);
+        return StoreFlags.AddTo(AccessLogFlag.AddTo(command));
     }
 
     /// <summary>Reads the flags that say how to decode the objects of Kubernetes.</summary>
@@ -44,12 +45,22 @@ public static class ConsoleCommand
         invocation.Text(PrefixFlag) is { Length: > 0 } prefix ? prefix : null,
         Given([invocation.Flags[KindsFlag.Name], invocation.Flags[EncryptionFlag.Name]]));
 
+    /// <summary>Reads <c>--access-log</c>; null without it.</summary>
+    public static IAccessLogs? ReadAccessLogs(Invocation invocation) => AccessLogFlag.Names(invocation) is { } names
+        ? new ConsoleAccessLogs(names, Given([invocation.Flags[AccessLogFlag.Name]]))
+        : null;
+
     /// <summary>Opens the store that <c>--from</c> names.</summary>
-    public static async Task<FileSource> OpenFilesAsync(Invocation invocation, ObjectSettings objects) => new(
-        await StoreFlags.OpenStoreAsync(invocation), Given(invocation.Command.PersistentFlags.Shown), objects)
+    public static async Task<FileSource> OpenFilesAsync(Invocation invocation, ObjectSettings objects)
     {
-        WalDirectory = invocation.Text(StoreFlags.WalDirectory),
-    };
+        var logs = ReadAccessLogs(invocation);
+        return new(
+            await StoreFlags.OpenStoreAsync(invocation), Given(invocation.Command.PersistentFlags.Shown), objects)
+        {
+            WalDirectory = invocation.Text(StoreFlags.WalDirectory),
+            AccessLogs = logs,
+        };
+    }
 
     private static List<string> Given(IEnumerable<Flag> flags) =>
     [

@@ -12,7 +12,7 @@ namespace Netcd.WebConsole.Answers;
 internal sealed class ShownValue
 {
     // Indentation can make a deep document a hundred times as long as its value.
-    private const int TextLengthMax = 6 << 20;
+    public const int TextLengthMax = 6 << 20;
 
     private readonly ValueContent _content;
     private readonly StoredKey _key;
@@ -63,7 +63,7 @@ internal sealed class ShownValue
     // Null if all of the value is hidden.
     private ValueContent? Shown => IsHidden ? _masked.Value : _content;
 
-    private JsonObject? Fields => Shown?.Fields;
+    public JsonObject? Fields => Shown?.Fields;
 
     /// <summary>Returns the texts of two states of a key, for a comparison. A missing state is empty.</summary>
     public static (string Before, string After) Texts(ShownValue? before, ShownValue? after)

@@ -19,7 +19,10 @@ internal static class ValueAnswers
     private const int ContextLines = 3;
 
     public static IEnumerable<ApiRoute> Routes =>
-        [new("value", ValueAsync), new("history", HistoryAsync), new("sides", SidesAsync), new("stamp", StampAsync)];
+    [
+        new("value", ValueAsync), new("document", DocumentAnswers.SendAsync), new("history", HistoryAsync),
+        new("sides", SidesAsync), new("stamp", StampAsync),
+    ];
 
     public static string? LeaseText(long lease) => lease == 0 ? null : $"{lease:x16}";
 
@@ -28,17 +31,20 @@ internal static class ValueAnswers
         : line;
 
     /// <summary>Breaks a long line, for a difference that the user agrees to.</summary>
-    public static IEnumerable<string> Wrap(string line)
+    public static IEnumerable<string> Wrap(string line) => Pieces(line, LineLengthMax);
+
+    /// <summary>Splits a text, but never inside a surrogate pair.</summary>
+    public static IEnumerable<string> Pieces(string text, int lengthMax)
     {
         var start = 0;
-        while (line.Length - start > LineLengthMax)
+        while (text.Length - start > lengthMax)
         {
-            var length = LineLengthMax - (char.IsHighSurrogate(line[start + LineLengthMax - 1]) ? 1 : 0);
-            yield return line.Substring(start, length);
+            var length = lengthMax - (char.IsHighSurrogate(text[start + lengthMax - 1]) ? 1 : 0);
+            yield return text.Substring(start, length);
             start += length;
         }
 
-        yield return line[start..];
+        yield return text[start..];
     }
 
     /// <param name="before">Null if the key does not exist.</param>
@@ -77,6 +83,7 @@ internal static class ValueAnswers
         var value = new ShownValue(key, question);
         var (formats, hasManagedFields) = (value.Formats, value.FindManagedFields(removes: !question.Has("managed")));
         var format = formats.Contains(question.Text("format")) ? question.Text("format") : formats.FirstOrDefault("");
+        var content = value.As(format);
         var line = new ShellLine("get").Argument(name).Flag("--rev", revision);
         line.Flags([formats is ["yaml", ..] && format is "yaml" or "json" ? "--write-out=yaml" : "--print-value-only"]);
         await question.SendAsync(
@@ -92,7 +99,8 @@ internal static class ValueAnswers
                 ["note"] = value.NoteOf(question.Source.Objects.Kinds),
                 ["formats"] = Question.List(formats),
                 ["format"] = format,
-                ["content"] = value.As(format),
+                ["content"] = content,
+                ["isCut"] = format is "yaml" or "json" && content.Length > ShownValue.TextLengthMax,
             },
             value.IsDecrypted ? null : question.Source.Command(line));
     }
@@ -116,6 +124,8 @@ internal static class ValueAnswers
             }
         }
 
+        var logs = question.Source.AccessLogs;
+        var authors = logs is null ? null : await logs.ReadAsync(reader, name, question.Warn, question.Cancellation);
         var old = previous is { IsDeletion: false } ? new ShownValue(previous.Key, question) : null;
         var (changes, hasSecrets) = (new JsonArray(), false);
         foreach (var change in kept)
@@ -123,11 +133,13 @@ internal static class ValueAnswers
             question.Cancellation.ThrowIfCancellationRequested();
             var value = change.IsDeletion ? null : new ShownValue(change.Key, question);
             List<string> lines = value is null ? [] : [.. ShownValue.Changes(old, value)];
+            var author = authors?.Of(change);
             changes.Insert(0, new JsonObject
             {
                 ["revision"] = change.Revision,
                 ["version"] = change.IsDeletion ? 0 : change.Key.Version,
-                ["time"] = change.Time?.ToUnixTimeMilliseconds(),
+                ["time"] = (author?.Time ?? change.Time)?.ToUnixTimeMilliseconds(),
+                ["author"] = author is null ? null : Cut(logs?.Describe(author)),
                 ["summary"] = value?.Summary,
                 ["lines"] = Question.List(lines.Take(LinesPerChangeMax).Select(Cut)),
                 ["moreLines"] = Math.Max(0, lines.Count - LinesPerChangeMax),
@@ -145,7 +157,7 @@ internal static class ValueAnswers
             },
             kept.Any(static one => !one.Key.Decrypted.IsEmpty)
                 ? null
-                : question.Source.Command(new ShellLine("history").Argument(name)));
+                : question.Source.Command(new ShellLine("history").Argument(name).Flags(logs?.Flags ?? [])));
     }
 
     private static async Task SidesAsync(Question question)

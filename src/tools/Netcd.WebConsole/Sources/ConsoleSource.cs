@@ -9,6 +9,9 @@ namespace Netcd.WebConsole.Sources;
 /// <summary>What a console shows: a cluster, or files. Thread safe.</summary>
 public abstract class ConsoleSource(ObjectSettings objects) : IAsyncDisposable
 {
+    /// <summary>Null if the user has given none.</summary>
+    public IAccessLogs? AccessLogs { get; init; }
+
     internal ObjectSettings Objects => objects;
 
     /// <summary>Limits the questions that read at once, and so the memory and the connections.</summary>

@@ -56,6 +56,7 @@ internal static class ClusterConsole
             Accepted = AcceptFlag.Read(invocation),
             Metrics = MetricsFlag.Read(invocation),
             AllowsWrites = invocation.Bool(WriteFlag),
+            AccessLogs = ConsoleCommand.ReadAccessLogs(invocation),
             Backup = RestoreRun.HasSource(invocation) ? await ConsoleCommand.OpenFilesAsync(invocation, objects) : null,
             Environment = invocation.Console.Environment.GetValueOrDefault,
         };
