@@ -63,6 +63,20 @@ public sealed class EditTests : IAsyncLifetime, IDisposable
         Assert.Equal("k\ntheirs\n", (await RunAsync("", "get", "k")).Success);
     }
 
+    [Theory]
+    [InlineData("n", "hold")]
+    [InlineData("y", "other")]
+    public async Task At_a_terminal_a_change_of_finalizers_is_named_and_needs_an_answer(string answer, string stored)
+    {
+        const string Key = "/registry/configmaps/shop/x";
+        await RunAsync("", "put", Key, """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"x","namespace":"shop","uid":"u","finalizers":["hold"]}}""");
+        var result = await ProcessRunner.RunAsync(
+            "script", ["--quiet", "--command", $"TMPDIR={_directory.Path} EDITOR='sed -i s/hold/other/' '{CtlTool.Netcd.Path()}' --endpoints={Url} --command-timeout=60s edit {Key}", "/dev/null"],
+            $"{answer}\n");
+        Assert.Matches(@"(?s)kubectl edit is the safer way.*Warning: The edit removes the finalizer hold\..*\[y/N\]", result.Output);
+        Assert.Contains($"[\"{stored}\"]", (await RunAsync("", "get", Key)).Success, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Signal_removes_the_file()
     {

@@ -1,6 +1,7 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Conformance.Kubernetes;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Inspection;
 
@@ -30,6 +31,33 @@ public sealed class RevertTests
         Assert.Equal(1, (await PasteAsync(line)).ExitCode);
         var stored = Assert.Single((await asked.Client.EverythingAsync()).Kvs);
         Assert.Equal(("good", 3), (stored.Value.ToStringUtf8(), stored.Version));
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Netcd)]
+    [InlineData(ServerKind.Go)]
+    public async Task After_Ctrl_C_the_count_is_exact_and_the_printed_commands_undo_and_go_on(ServerKind kind)
+    {
+        // With one key in a transaction, the write lasts long enough.
+        using var directory = new TemporaryDirectory();
+        await using var server = await EtcdServer.StartAsync(kind, directory.File("data"), "--max-txn-ops=1");
+        var result = await PasteAsync($$"""
+            set -e -m -o pipefail; cd {{directory.Path}}; export ETCDCTL_ENDPOINTS={{server.ClientUrl}}
+            good() { etcdctl get --prefix /app/ --print-value-only | awk '/good/ { n++ } END { print n + 0 }'; }
+            for value in Z29vZA== YmFk; do
+              seq 1000 4999 | xargs -I N printf 'next\nurl=%s/v3/kv/put\ndata={"key":"L2FwcC8xN","value":"%s"}\n' $ETCDCTL_ENDPOINTS $value | tail -n +2 > puts
+              curl --silent --fail --noproxy '*' --parallel --config puts > /dev/null
+            done
+            coproc etcdctl watch --prefix /app/ --rev=8001 2> /dev/null
+            trap "kill $!" EXIT; head -n 3 <&${COPROC[0]} > /dev/null
+            etcdctl revert --prefix /app/ --rev=4001 --yes > plan 2> said &
+            read -t 150 -u ${COPROC[0]}
+            kill -INT $!; wait $! || echo $?
+            good; grep ^Interrupted said
+            eval "$(grep '^  etcdctl' said | tail -n 1)" > plan; eval "$(tail -n 1 plan)" > /dev/null; good
+            eval "$(grep '^  etcdctl' said | head -n 1)" > /dev/null; good
+            """);
+        Assert.Matches(@"^130\n(\d+)\nInterrupted\. \1 of 4000 keys (was|were) written\.\n0\n4000\n$", result.Success);
     }
 
     [KubernetesFact]

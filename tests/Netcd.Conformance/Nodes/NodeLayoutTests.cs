@@ -173,7 +173,7 @@ public sealed class NodeLayoutTests
     private static async Task AssertDecryptsAsync(NodeHost host)
     {
         const string Secret = """
-            {"apiVersion":"v1","kind":"Secret","metadata":{"name":"hidden","namespace":"default"},"data":{"word":"b3Blbg=="}}
+            {"apiVersion":"v1","kind":"Secret","metadata":{"name":"hidden","namespace":"default","uid":"u"},"data":{"word":"b3Blbg=="}}
             """;
         using var cipher = Aes.Create();
         cipher.Key = new byte[32];
@@ -184,5 +184,12 @@ public sealed class NodeLayoutTests
         var shown = await host.OkAsync("etcdctl --node put /registry/secrets/default/hidden < secret; etcdctl k8s get secret hidden -o yaml");
 
         Assert.Contains("word: b3Blbg==", shown, StringComparison.Ordinal);
+
+        const string Stored = "etcdctl --node get /registry/secrets/default/hidden --print-value-only | head -c 15; etcdctl k8s get secret hidden -o yaml";
+        var revision = (await host.OkAsync("etcdctl --node get x -w fields | sed -n 's/^.Revision. : //p'")).Trim();
+        var edited = await host.OkAsync($"EDITOR='sed -i s/b3Blbg==/c2h1dA==/' etcdctl --node edit /registry/secrets/default/hidden; {Stored}");
+        Assert.Matches("(?s)k8s:enc:aescbc:.*word: c2h1dA==", edited);
+        var reverted = await host.OkAsync($"etcdctl --node revert /registry/secrets/default/hidden --rev={revision} --yes; {Stored}");
+        Assert.Matches("(?s)~ data.word: .*k8s:enc:aescbc:.*word: b3Blbg==", reverted);
     }
 }
