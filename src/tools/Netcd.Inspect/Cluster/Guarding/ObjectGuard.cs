@@ -82,12 +82,12 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
     }
 
     /// <summary>
-    /// Returns the step that writes an edited object with its present identity. Its notes name every other change to
-    /// what the cluster owns or depends on. Nothing is written if nothing else differs.
+    /// Returns the step that writes an edited object with its present identity, and names every other change to what
+    /// the cluster owns or depends on.
     /// </summary>
     internal static (RestoreStep Step, List<string> Risks) Edit(SavedObject edited, SavedObject present)
     {
-        var step = new RestoreStep(edited, RestoreRules.OfUpdate(isAll: false)) { Present = present, IsEdit = true };
+        var step = new RestoreStep(edited, RestoreRules.OfUpdate(isAll: false)) { Present = present };
         var before = present.Read();
         var after = new ObjectPart(edited.Edit());
         KeepIdentity(edited, before);
@@ -109,6 +109,7 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
             risks.Add("the object stays until you run kubectl delete again");
         }
 
+        step.Pack(edited.Release);
         return (step, risks);
     }
 
@@ -176,5 +177,6 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
 
         ServerRecords.KeepManagers(wanted, now, kept);
         ServerRecords.SetGenerations(item.Resource, wanted, now);
+        step.Pack();
     }
 }

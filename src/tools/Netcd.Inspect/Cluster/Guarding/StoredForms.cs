@@ -57,9 +57,7 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config)
 
         try
         {
-            var plain = item.IsEdited
-                ? ObjectWriter.Write(item.Edit(), item.Form, live.Kinds, step.IsEdit ? item.Release : null)
-                : item.Stored.Readable;
+            var plain = item.IsEdited ? ObjectWriter.Write(item.Edit(), item.Form, live.Kinds) : item.Stored.Readable;
             var group = item.Place.Group is "" ? live.Kinds.Find(item.Place.Resource)?.Group ?? "" : item.Place.Group;
             var old = config?.KeyOf(item.Stored);
             var present = step.Present is { } other ? config?.KeyOf(other.Stored) : null;

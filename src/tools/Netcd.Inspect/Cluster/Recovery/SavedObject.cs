@@ -90,6 +90,17 @@ public sealed class SavedObject
     public JsonObject Copy() =>
         _edited?.DeepClone().AsObject() ?? Decode() ?? throw new InvalidOperationException(Problem);
 
+    /// <summary>Returns the object with its changes in plain bytes. Without changes, it keeps its own bytes.</summary>
+    /// <exception cref="ObjectFormatException">The content cannot be encoded.</exception>
+    public SavedObject Packed(int? release = null)
+    {
+        var packed = With(_edited is null || JsonNode.DeepEquals(_edited, Decode())
+            ? Stored
+            : Stored with { Value = ObjectWriter.Write(_edited, Form, _kinds, release), Decrypted = default });
+        packed.Notes.AddRange(Notes);
+        return packed;
+    }
+
     /// <summary>Returns the object in another value of the same key.</summary>
     public SavedObject With(StoredKey stored) => new(stored, Prefix, Place, _kinds);
 

@@ -1,18 +1,17 @@
+using Netcd.Base;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Reading;
+using Netcd.Kubernetes;
 
 namespace Netcd.Inspect.Cluster.Restoring;
 
 /// <summary>What happens to one object in a restore, an undo or an edit.</summary>
 public sealed class RestoreStep(SavedObject item, RestoreRules rules)
 {
-    public SavedObject Item => item;
+    public SavedObject Item { get; private set; } = item;
 
     /// <summary>The object that is replaced; null if the key is created.</summary>
     public SavedObject? Present { get; init; }
-
-    /// <summary>Whether the user has typed the content.</summary>
-    public bool IsEdit { get; init; }
 
     public RestoreOutcome Outcome { get; private set; }
 
@@ -40,7 +39,7 @@ public sealed class RestoreStep(SavedObject item, RestoreRules rules)
     };
 
     /// <summary>What changes in the object, or why it is not written.</summary>
-    public string Remark => IsWritten ? string.Join("; ", item.Notes) : Reason;
+    public string Remark => IsWritten ? string.Join("; ", Item.Notes) : Reason;
 
     /// <summary>Whether the cluster has the key, so that no flag gets it written.</summary>
     public bool IsTaken { get; set; }
@@ -52,13 +51,27 @@ public sealed class RestoreStep(SavedObject item, RestoreRules rules)
     {
         if (!IsTaken && (outcome == RestoreOutcome.Needless ? rules.WritesNeedless : rules.WritesRefused))
         {
-            item.Notes.Add($"despite this: {reason}");
+            Item.Notes.Add($"despite this: {reason}");
             return;
         }
 
         if (IsWritten)
         {
             (Outcome, Reason) = (outcome, reason);
+        }
+    }
+
+    /// <summary>Turns a changed content into bytes, so that a large plan fits into memory.</summary>
+    internal void Pack(int? release = null)
+    {
+        try
+        {
+            Item = Item.Packed(release);
+        }
+        catch (ObjectFormatException problem)
+        {
+            IsTaken = true;
+            Skip(RestoreOutcome.Refused, $"it cannot be encoded: {VisibleText.Of(problem.Message)}");
         }
     }
 
