@@ -21,8 +21,16 @@ internal static class ApiServerKeys
                 ? folder.EndsWith("/leases/kube-system/"u8) || folder.EndsWith("/peerserverleases/"u8)
             : name.SequenceEqual("kubernetes"u8)
                 ? folder.EndsWith("/services/specs/default/"u8) || folder.EndsWith("/services/endpoints/default/"u8)
-                    || folder.EndsWith("/endpointslices/default/"u8)
-            : folder.EndsWith("/masterleases/"u8) && (name.Count((byte)'.') == 3 || name.Contains((byte)':'))
-                && IPAddress.IsValidUtf8(name);
+                    || folder.EndsWith("/endpointslices/default/"u8) || folder.EndsWith("/servicecidrs/"u8)
+            : folder.EndsWith("/masterleases/"u8) ? AddressOf(name) is not null
+
+            // The Service has the first address of its network, whose size the key does not tell.
+            : folder.EndsWith("/ipaddresses/"u8) && AddressOf(name)?.GetAddressBytes()[^1] % 16 == 1;
     }
+
+    // A lone number would count as an address too.
+    private static IPAddress? AddressOf(ReadOnlySpan<byte> name) =>
+        (name.Count((byte)'.') == 3 || name.Contains((byte)':')) && IPAddress.TryParse(name, out var address)
+            ? address
+            : null;
 }
