@@ -23,7 +23,7 @@ test("a download has the form that is shown, and hides the same secrets", async 
   expect(await download(tab)).toEqual(["app.json.yaml", "password: hunter2\nuser: adä\n"]);
   await tab.link("Text").click();
   await tab.shows(stored);
-  expect(await download(tab)).toEqual(["app.json.txt", stored]);
+  expect(await download(tab)).toEqual(["app.json", stored]);
   await tab.link("Hex").click();
   await tab.shows("7b 22 70");
   await scratch.cluster.put("/saved/app.json", "newer than the page");

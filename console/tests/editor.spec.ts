@@ -227,19 +227,41 @@ test("a draft stays until it is cancelled", async ({ tab, scratch: { cluster } }
   await expect(editorOf(tab)).toHaveText("stored");
 });
 
-test("the server's notes are shown above the editor and the difference", async ({ tab, scratch: { cluster } }) => {
-  for (const [name, extra] of Object.entries({ draft: { note: "Advice." }, "edit-plan": { notes: ["A.", "B."] } })) {
-    await tab.page.route(new RegExp(`/api/${name}\\?`), async (route) => {
-      const response = await route.fetch();
-      const { answer } = (await response.json()) as { answer: object };
-      await route.fulfill({ response, body: `${JSON.stringify({ answer: { ...answer, ...extra } })}\n` });
-    });
-  }
-  await cluster.put("/editor/notes", "text");
-  await edit(tab, cluster, "/editor/notes");
-  await tab.shows("Advice.");
+test("a draft outlasts a binary value, and a new key keeps its name", async ({ tab, scratch: { cluster } }) => {
+  await cluster.put("/editor/lost", "stored");
+  await edit(tab, cluster, "/editor/lost");
+  await editorOf(tab).fill("draft");
+  await tab.link("Value").click();
+  await cluster.put("/editor/lost", "a\r\nb\n");
+  await tab.link("Edit").click();
+  await expect(editorOf(tab)).toHaveText("draft");
+  await tab.link("Cancel").click();
+
+  const name = tab.page.getByRole("textbox", { name: "Key", exact: true });
+  await tab.link("New key").click();
+  await name.fill("/typed/name");
+  await editorOf(tab).fill("typed");
+  await tab.link("Overview").click();
+  await tab.page.goBack();
+  await expect(name).toHaveValue("/typed/name");
+  await tab.link("Cancel").click();
+});
+
+test("an object gets advice, and its difference names what Kubernetes owns", async ({ tab, scratch: { cluster } }) => {
+  const metadata = { name: "x", namespace: "notes" };
+  const map = (more: object) =>
+    JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, ...more } });
+  await cluster.put("/registry/configmaps/notes/x", map({ uid: "u", finalizers: ["hold"] }));
+  await edit(tab, cluster, "/registry/configmaps/notes/x");
+  await expect(tab.main.locator(".notice")).toContainText("kubectl edit is the safer way");
+  await editorOf(tab).press("Control+a");
+  await tab.page.keyboard.insertText(map({}));
   await tab.button("Show the difference").click();
-  await expect(tab.main.locator(".notice.warn")).toHaveText(["A.", "B."]);
+  await expect(tab.main.locator(".notice.warn")).toHaveText([
+    /Prefer kubectl/,
+    "The edit removes the finalizer hold.",
+    "The object keeps its present metadata.uid.",
+  ]);
 });
 
 test("deleting looks dangerous, and names the key", async ({ tab, scratch: { cluster } }) => {

@@ -27,13 +27,13 @@ test("a secret reaches the browser only after Reveal", async ({ tab, scratch: { 
   ]) {
     answers.length = 0;
     await tab.open(url, `${view}key=${key}&reveal=1`);
-    await tab.shows("its values are hidden");
+    await tab.shows("What looks secret is hidden");
     expect(answers.join(), view).toContain('"isSecret":true');
     expect(answers.join(), view).not.toMatch(secret);
     await tab.button("Reveal").click();
     await tab.shows(secret);
     await tab.button("Hide").click();
-    await tab.shows("its values are hidden");
+    await tab.shows("What looks secret is hidden");
     await expect(tab.main).not.toContainText(secret);
   }
 });

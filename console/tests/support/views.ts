@@ -31,7 +31,7 @@ export const views: View[] = [
   {
     name: "object",
     path: "/kubernetes?key=/registry/secrets/logging/db-password",
-    shows: ["kind: Secret", "its values are hidden"],
+    shows: ["kind: Secret", "What looks secret is hidden"],
   },
   {
     name: "owners",

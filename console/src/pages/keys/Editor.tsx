@@ -27,12 +27,18 @@ interface Draft {
   text: string;
 }
 
+/** The name that was typed for a new key. It counts while that has a draft. */
+let newName: string | null = null;
+
 /** Texts that are neither saved nor given up, by key. That of a new key has the empty name. */
 const drafts = new Map<string, Draft>();
 addEventListener("beforeunload", (event) => drafts.size > 0 && event.preventDefault());
 
 export function NewKey({ folder, ...ends }: { folder: string } & Ends) {
-  const [name, setName] = useState(folder);
+  const [name, setName] = useState(drafts.has("") ? (newName ?? folder) : folder);
+  useEffect(() => {
+    newName = name;
+  }, [name]);
   const [isRevealed, set] = useState(false);
   return (
     <>
@@ -74,9 +80,9 @@ export function EditKey({ path, secret, ...ends }: { path: string; secret: Secre
     setStart(drafts.get(path) ?? { seen, text: content });
     setNote(advice);
   }, [path, seen, content, advice]);
-  // The key may have been deleted, but the text is still wanted.
+  // The key may be gone or have no text any more, but the user's text is still wanted.
   useEffect(() => {
-    if (draft.error?.kind === "missing") setStart(drafts.get(path) ?? null);
+    if (draft.error) setStart(drafts.get(path) ?? null);
   }, [path, draft.error]);
   return (
     <div class="body scroll">

@@ -139,13 +139,14 @@ function News({ path, shown, show }: { path: string; shown: number; show: () => 
   );
 }
 
-/** Saves a file that is named after the last part of a key. Stored bytes get no extension. */
+/** Saves a file that is named after the last part of a key. Bytes get no extension, and a text no second one. */
 function save(path: string, format: string, pieces: BlobPart[]): void {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob(pieces, { type: "application/octet-stream" }));
   const last = keyName(path.slice(path.lastIndexOf("/") + 1)).replace(/[^\p{L}\p{N}._-]/gu, "_");
   const name = last.slice(-100).replace(/^\.+/, "") || "value";
-  const extension = format === "hex" ? "" : format === "text" ? ".txt" : `.${format}`;
+  const isComplete = format === "hex" || (format === "text" && /\.[a-z]{2,10}$/.test(name));
+  const extension = isComplete ? "" : format === "text" ? ".txt" : `.${format}`;
   link.download = name.endsWith(extension) ? name : name + extension;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);

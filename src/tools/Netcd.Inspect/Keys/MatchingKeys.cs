@@ -69,7 +69,9 @@ public static class MatchingKeys
 
         return node switch
         {
-            JsonObject members => members.Select(one => Find(one.Key, one.Value, text)).FirstOrDefault(IsFound),
+            // The metadata may have a copy of the whole object in one line.
+            JsonObject members => members.OrderBy(static one => one.Key == "metadata")
+                .Select(one => Find(one.Key, one.Value, text)).FirstOrDefault(IsFound),
             JsonArray items => items.Select(item => Find("", item, text)).FirstOrDefault(IsFound),
             JsonValue => FindInField(name, node.ToString(), text),
             _ => null,

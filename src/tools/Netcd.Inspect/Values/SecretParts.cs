@@ -8,60 +8,9 @@ using Netcd.Inspect.Cluster.Objects;
 
 namespace Netcd.Inspect.Values;
 
-/// <summary>
-/// Guesses and replaces the secrets inside a value: fields, variables and arguments with a name such as "password", the
-/// same in a text, passwords in URLs, and private keys in PEM.
-/// </summary>
-internal static partial class SecretParts
+/// <summary>Finds and replaces what looks secret inside a value, by the names of its fields and in its texts.</summary>
+internal static class SecretParts
 {
-    // A name may go on after "password", as in passwordHash. After the others it mostly names no secret: secretName.
-    // The short words must begin a word, or "bypass" would be one.
-    private const string Name = """
-        (?: passw(?:or)?d[\w.-]{0,30} | passphrase | secret | (?<!pull)secrets | tokens? | credentials?
-          | (?: api | access | secret | private | client | encryption | signing | master | license | account | auth
-              | session | shared | ssh ) [_.-]?keys?(?:-data|_base)?
-          | (?<![a-z]) (?:pass|pwd|pw|dsn) | (?-i: (?<=[a-z])(?:Pass|Pwd) | (?<=[A-Z\d]_)(?:KEY|AUTH|SALT) )
-          | (?:require|db|pg)pass | masterauth | basic[_.-]?auth | authorization )
-        """;
-
-    // In a list of variables, the field "name" says what the field "value" holds.
-    private const string Assignment = Name + """"
-        (?: \\?["']?,?\s{0,40}\\?["']?value )? \\?["']? [ \t]{0,40} [:=] [ \t]{0,40}
-        (?: """ (?<secret>(?>[^"]|"(?!""))+)
-          | " (?<secret>(?>[^"\\\n]|\\.)+)
-          | ' (?<secret>(?>[^'\n]|'')+)
-          | (?:[|>][-+]?)? (?<secret>(?>(?:\r?\n){1,9}[ \t][^\r\n]*)+)
-          | (?! (?:true|false|null|\{\}|\[\])[\s,}\]] | (?:true|false|null)$ | \{\\?"secretName )
-            (?<secret>[^\s"'][^\r\n]*) )
-        """";
-
-    // The argument after a flag: in a list of JSON, in a list of YAML, or in a line for a shell.
-    private const string Argument = Name + """
-        (?<= (?<![\w.-]) -[\w.-]{1,100} )
-        (?: \\?["'] , \s{0,200} \\?["'] (?!--) (?<secret>(?>[^"'\\\n]|\\[^"]|\\"(?![,\]])|'(?![,\]]))+)
-          | ["']? \r?\n [ \t]{0,200} -\ (?!["']?--) (?<secret>[^\r\n]+)
-          | (?:[ \t]|\\\r?\n){1,200}
-            (?: \\?" (?<secret>(?>[^"\n])+) | ' (?<secret>(?>[^'\n])+) | (?!--) (?<secret>(?>[^\s"'\\])\S*) ) )
-        """;
-
-    private const string Element = Name + ">(?<secret>[^<\\s][^<]*)";
-
-    // Digits before a slash or a semicolon are a port.
-    private const string Url =
-        """:(?:\\?/){2} [^\s/:@]{0,200} : (?!\d{1,5}(?:\\?/|;)) (?<secret>[^\s"]{1,200}) @""";
-
-    private const string Pem = @"PRIVATE\ KEY(?:\ BLOCK)?----- (?<secret>(?>[^-]+|-(?!----END))+)";
-    private const int TimeoutMilliseconds = 10_000;
-
-    private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
-        | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture;
-
-    // Each match has one of these, and most texts have none.
-    private static readonly SearchValues<string> Hints =
-        SearchValues.Create(
-            ["pass", "pw", "secret", "token", "credential", "key", "auth", "salt", "dsn", "@"],
-            StringComparison.OrdinalIgnoreCase);
-
     private static readonly JsonWriterOptions Indented =
         new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -77,11 +26,11 @@ internal static partial class SecretParts
             }
             else if (value.IsText)
             {
-                Replace(value.Text(), Note);
+                SecretText.Replace(value.Text(), Note);
             }
             else if (value.Stored?.Encryption is null)
             {
-                Replace(Encoding.Latin1.GetString(value.Bytes.Span), Note);
+                SecretText.Replace(Encoding.Latin1.GetString(value.Bytes.Span), Note);
                 return found.Count > 0 ? null : found;
             }
 
@@ -115,7 +64,7 @@ internal static partial class SecretParts
         {
             if ((value.Fields?.DeepClone() ?? value.OtherJson()) is not { } json)
             {
-                return ValueContent.OfText(Replace(value.Text(), Next));
+                return ValueContent.OfText(SecretText.Replace(value.Text(), Next));
             }
 
             Visit(json, isSecret: false, !value.IsOfApiServer, Next);
@@ -135,63 +84,80 @@ internal static partial class SecretParts
         if (node is JsonObject members)
         {
             var isVariable = members.Any(static one => (Is(one.Key, "name") || Is(one.Key, "key"))
-                && IsName(new ObjectPart(one.Value).Text));
+                && SecretNames.IsName(new ObjectPart(one.Value).Text));
             for (var index = 0; index < members.Count; index++)
             {
                 var (name, member) = members.GetAt(index);
-                var hides = holdsSecrets || (isVariable && Is(name, "value")) || IsName(name);
-                if (Visit(member, hides, takesStructures, replace) is { } text)
+                var hides = holdsSecrets || (isVariable && Is(name, "value")) || SecretNames.IsName(name);
+                if (member is JsonArray items)
+                {
+                    // A container's arguments follow its command.
+                    var before = name == "args" ? new ObjectPart(members)["command"].Items.LastOrDefault().Text : "";
+                    VisitItems(items, before, hides && takesStructures, takesStructures, replace);
+                }
+                else if (Visit(member, hides, takesStructures, replace) is { } text)
                 {
                     members.SetAt(index, text);
                 }
             }
         }
-
-        for (var index = 0; node is JsonArray items && index < items.Count; index++)
+        else if (node is JsonArray items)
         {
-            var isArgument = index > 0 && IsFlag(new ObjectPart(items[index - 1]).Text)
-                && !new ObjectPart(items[index]).Text.StartsWith("--", StringComparison.Ordinal);
-            if (Visit(items[index], holdsSecrets || isArgument, takesStructures, replace) is { } text)
-            {
-                items[index] = text;
-            }
+            VisitItems(items, "", holdsSecrets, takesStructures, replace);
         }
 
         return node is JsonValue && node.GetValueKind() is JsonValueKind.String or JsonValueKind.Number
             && node.ToString() is { Length: > 0 } own and not ("true" or "false")
-            && (isSecret ? replace(own) : Replace(own, replace)) is var shown && shown != own
+            && (isSecret ? replace(own) : ReplaceInField(own, replace)) is var shown && shown != own
                 ? shown
                 : null;
     }
 
+    private static void VisitItems(
+        JsonArray items, string before, bool areSecret, bool takesStructures, Func<string, string> replace)
+    {
+        for (var index = 0; index < items.Count; index++)
+        {
+            var word = new ObjectPart(items[index]).Text;
+            var isArgument = SecretNames.IsFlag(before) && !word.StartsWith("--", StringComparison.Ordinal)
+                && !SecretNames.IsFlag(word);
+            if (Visit(items[index], areSecret || isArgument, takesStructures, replace) is { } text)
+            {
+                items[index] = text;
+            }
+
+            before = word;
+        }
+    }
+
+    // kubectl apply keeps a copy of the object as JSON in an annotation. It must hide what the object hides.
+    private static string ReplaceInField(string text, Func<string, string> replace)
+    {
+        if (!text.StartsWith('{') || ValueContent.JsonOf(Encoding.UTF8.GetBytes(text)) is not JsonObject copy)
+        {
+            return SecretText.Replace(text, replace);
+        }
+
+        var isChanged = false;
+        Visit(copy, isSecret: false, takesStructures: !copy.ContainsKey("apiVersion"), secret =>
+        {
+            var shown = replace(secret);
+            isChanged |= shown != secret;
+            return shown;
+        });
+        return isChanged ? TextOf(copy, isIndented: text.TrimEnd().Contains('\n', StringComparison.Ordinal)) : text;
+    }
+
     private static bool Is(string name, string word) => name.Equals(word, StringComparison.OrdinalIgnoreCase);
 
-    private static bool IsFlag(string word) => word.StartsWith('-') && !word.AsSpan().ContainsAny("= ") && IsName(word);
-
-    private static bool IsName(string name) => name.AsSpan().ContainsAny(Hints) && NameEnd().IsMatch(name);
-
-    internal static string Replace(string text, Func<string, string> replace) =>
-        !text.AsSpan().ContainsAny(Hints) ? text : InText().Replace(text, match =>
-        {
-            var secret = match.Groups["secret"];
-            var start = secret.Index - match.Index;
-            return match.Value[..start] + replace(secret.Value) + match.Value[(start + secret.Length)..];
-        });
-
-    private static string TextOf(JsonNode json)
+    private static string TextOf(JsonNode json, bool isIndented = true)
     {
         var text = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(text, Indented))
+        using (var writer = new Utf8JsonWriter(text, Indented with { Indented = isIndented }))
         {
             json.WriteTo(writer);
         }
 
         return Encoding.UTF8.GetString(text.WrittenSpan);
     }
-
-    [GeneratedRegex(Name + "$", Options, TimeoutMilliseconds)]
-    private static partial Regex NameEnd();
-
-    [GeneratedRegex($"{Pem}|{Url}|{Assignment}|{Argument}|{Element}", Options, TimeoutMilliseconds)]
-    private static partial Regex InText();
 }

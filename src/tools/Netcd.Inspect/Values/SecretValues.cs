@@ -27,7 +27,7 @@ public static class SecretValues
     }
 
     /// <summary>Returns a line of text without what looks like a password, a token or a private key.</summary>
-    public static string HideIn(string line) => SecretParts.Replace(line, static _ => Hidden);
+    public static string HideIn(string line) => SecretText.Replace(line, static _ => Hidden);
 
     /// <summary>Whether a value is a secret, or has secret parts. An encrypted value has none.</summary>
     public static bool HasSecrets(ReadOnlySpan<byte> key, ValueContent value) =>

@@ -80,7 +80,7 @@ public sealed class ValueContent
     internal JsonNode? OtherJson() =>
         IsText && Bytes.Span.TrimStart(" \t\r\n"u8) is [(byte)'[' or (byte)'{', ..] ? JsonOf(Bytes) : null;
 
-    private static JsonNode? JsonOf(ReadOnlyMemory<byte> value)
+    internal static JsonNode? JsonOf(ReadOnlyMemory<byte> value)
     {
         try
         {

@@ -59,6 +59,8 @@ public sealed class DecodedFieldTests
     [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{env: [{name: DB_PASS, value: XYZ}, {name: MYSQL_PWD, value: XYZ}, {name: PGPASS, value: XYZ}]}]}}")]
     [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{env: [{name: STRIPE_KEY, value: XYZ}, {name: SECRET_KEY_BASE, value: XYZ}, {name: REDIS_AUTH, value: XYZ}]}]}}")]
     [InlineData("""{"host":"open","dbPass":"XYZ","encryptionKey":"XYZ","Authorization":"Bearer XYZ","sentry_dsn":"https://XYZ@example.com/1"}""")]
+    [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{command: [redis-server, --requirepass], args: [XYZ]}]}}")]
+    [InlineData("""{"host":"open","auths":{"r":{"auth":"XYZ"}}}""")]
     [InlineData("Server=open;Pwd=XYZ")]
     public async Task A_secret_part_is_hidden_and_the_rest_is_shown_and_found(string value)
     {
