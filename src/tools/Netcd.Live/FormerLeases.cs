@@ -44,7 +44,9 @@ public sealed class FormerLeases(ClusterReader cluster)
         }
         catch (EtcdException problem) when (problem.Code is StatusCode.PermissionDenied or StatusCode.NotFound)
         {
-            (_asked[lease], _running) = (false, isLast ? [] : null);
+            // The list needs the permission for the keys of all leases, so the questions go on without it.
+            _asked[lease] = false;
+            await (isLast ? AskAsync(lease, cancellation) : Task.CompletedTask);
         }
         catch (EtcdException problem)
         {

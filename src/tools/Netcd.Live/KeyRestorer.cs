@@ -37,7 +37,8 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
     public async Task AddAsync(StoredKey key, CancellationToken cancellation)
     {
         var lease = await Leases.IfRunningAsync(key.Lease, cancellation);
-        await AddAsync(new GuardedWrite(key.Key, 0) { Value = key.Value, Lease = lease }, cancellation);
+        var write = new GuardedWrite(key.Key, 0) { Value = key.Value, Lease = lease, CreatesObject = true };
+        await AddAsync(write, cancellation);
     }
 
     public async Task AddAsync(GuardedWrite key, CancellationToken cancellation)
@@ -100,7 +101,7 @@ public sealed class KeyRestorer(ClusterReader cluster) : IRestoreTarget
                 ? Op.Delete(one.Key)
                 : Op.Put(one.Key, one.Value, new PutOptions
                 {
-                    Lease = one.Lease, IgnoreLease = one is { SeenRevision: > 0, Lease: 0 },
+                    Lease = one.Lease ?? 0, IgnoreLease = one is { SeenRevision: > 0, Lease: null },
                 })),
         },
     };

@@ -97,8 +97,10 @@ public sealed class Undeletion(IStoreReader source, KeyRestorer target, KeySpan 
                 continue;
             }
 
-            yield return await DescribeAsync(key, deletedAt, [], cancellation);
-            await (Writes ? target.AddAsync(key, cancellation) : Task.CompletedTask);
+            var restored = await DescribeAsync(key, deletedAt, [], cancellation);
+            yield return restored;
+            var write = new GuardedWrite(key.Key, 0) { Value = key.Value, Lease = restored.Lease };
+            await (Writes ? target.AddAsync(write, cancellation) : Task.CompletedTask);
         }
 
         await target.FlushAsync(cancellation);

@@ -14,8 +14,12 @@ public sealed class WriteTally
     /// <summary>The last revision before the first write; 0 before that write.</summary>
     public long RevisionBefore { get; private set; }
 
-    /// <summary>Whether a key that was written, or may have been, did not exist before.</summary>
-    public bool HasCreated { get; private set; }
+    public bool HasCreatedObjects { get; private set; }
+
+    /// <summary>Whether anything else was written, which a revert can undo.</summary>
+    public bool HasOthers { get; private set; }
+
+    public bool HasCreatedOthers { get; private set; }
 
     /// <summary>Whether any key was sent to the cluster, or was about to be.</summary>
     public bool HasBegun { get; internal set; }
@@ -33,6 +37,8 @@ public sealed class WriteTally
     {
         (Written, Uncertain) = isCertain ? (Written + writes.Count, Uncertain) : (Written, Uncertain + writes.Count);
         RevisionBefore = RevisionBefore == 0 ? revisionBefore : RevisionBefore;
-        HasCreated |= writes.Exists(static one => one.SeenRevision == 0);
+        HasCreatedObjects |= writes.Exists(static one => one.CreatesObject);
+        HasOthers |= writes.Exists(static one => !one.CreatesObject);
+        HasCreatedOthers |= writes.Exists(static one => one is { SeenRevision: 0, CreatesObject: false });
     }
 }

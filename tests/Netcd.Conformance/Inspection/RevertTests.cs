@@ -56,8 +56,11 @@ public sealed class RevertTests
             good; grep ^Interrupted said
             eval "$(grep '^  etcdctl' said | tail -n 1)" > plan; eval "$(tail -n 1 plan)" > /dev/null; good
             eval "$(grep '^  etcdctl' said | head -n 1)" > /dev/null; good
+            etcdctl del --prefix /app/ > /dev/null
+            { etcdctl undelete --prefix /app/ --yes 2> said || true; } | head -n 1000 > /dev/null
+            grep -c "^Stopped early. $(good) keys were written" said
             """);
-        Assert.Matches(@"^130\n(\d+)\nInterrupted\. \1 of 4000 keys (was|were) written\.\n0\n4000\n$", result.Success);
+        Assert.Matches(@"^130\n(\d+)\nInterrupted\. \1 of 4000 keys (was|were) written\.\n0\n4000\n1\n$", result.Success);
     }
 
     [KubernetesFact]

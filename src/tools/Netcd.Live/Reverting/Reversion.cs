@@ -90,7 +90,7 @@ public sealed class Reversion
                 new GuardedWrite(step.Key, step.Present?.ModRevision ?? 0)
                 {
                     Value = step.Wanted?.Value ?? default,
-                    Lease = step is { Present.Lease: not 0 } ? 0 : step.Wanted?.Lease ?? 0,
+                    Lease = step.Wanted?.Lease == step.Present?.Lease ? null : step.Wanted?.Lease,
                     IsDeletion = step.Action == RevertAction.Delete,
                 },
                 cancellation);
@@ -208,10 +208,13 @@ public sealed class Reversion
     // A key keeps a present lease, whose owner counts on it. Without one, it gets its earlier lease back.
     private async Task<RevertStep> StepOfChangedAsync(StoredKey old, StoredKey present, CancellationToken cancellation)
     {
-        var lease = present.Lease != 0 ? present.Lease : await _target.Leases.IfRunningAsync(old.Lease, cancellation);
+        var lease = present.Lease == 0 ? await _target.Leases.IfRunningAsync(old.Lease, cancellation)
+            : old.Lease == 0 && _options.IsAll ? 0
+            : present.Lease;
         var wanted = old with { Lease = lease };
         string[] notes = lease == 0 && old.Lease != 0 ? [$"its lease {ValueDifference.LeaseText(old.Lease)} has ended"]
-            : present.Lease == 0 ? []
+            : present.Lease == 0 || lease == 0 ? []
+            : old.Lease == 0 ? [$"keeps its present lease. It had none then: --{RemadeObjects.AllFlag} removes it"]
             : lease == old.Lease ? ["keeps its present lease"]
             : [$"keeps its present lease {ValueDifference.LeaseText(lease)}, and then had "
                 + ValueDifference.LeaseText(old.Lease)];

@@ -14,6 +14,7 @@ public sealed class ObjectGuardTests
 {
     private const string Owner = "ownerReferences: [{apiVersion: v1, kind: Pod, name: p, uid: o}]";
     private const string Flannel = "managedFields: [{manager: flannel, operation: Update, subresource: status, fieldsV1: {'f:metadata': {'f:annotations': {'f:ip': {}}}}}]";
+    private const string Autoscaler = "managedFields: [{manager: kube-controller-manager, subresource: scale, fieldsV1: {'f:spec': {'f:replicas': {}}}}]";
     private const string Driver = "{manager: driver, operation: Apply, fieldsV1: {'f:metadata': {'f:finalizers': {}}}}";
 
     private FakeStore Store { get; } = NewStore();
@@ -28,7 +29,14 @@ public sealed class ObjectGuardTests
     [InlineData("PersistentVolumeClaim", "}", "annotations: {pv.kubernetes.io/bind-completed: 'yes'}}, spec: {volumeName: v}", null, "keeps its present spec.volumeName; keeps the annotation pv.kubernetes.io/bind-completed")]
     [InlineData("PersistentVolume", "}", "}, spec: {claimRef: {name: c, uid: c}}, status: {phase: Bound}", null, "keeps its present status; keeps its present spec.claimRef")]
     [InlineData("Node", "}", "}, spec: {providerID: 'aws:///i-1', podCIDR: 10.0.0.0/24}", null, "keeps its present spec.providerID; keeps its present spec.podCIDR")]
-    [InlineData("Node", "}", $"annotations: {{ip: x, note: two}}, {Flannel}}}", "annotations: {ip: x}}", "keeps the annotation ip")]
+    [InlineData("Node", "}", $"annotations: {{ip: x, note: two}}, {Flannel}}}", $"annotations: {{ip: x}}, {Flannel}}}", "keeps the annotation ip")]
+    [InlineData("Deployment", "}, spec: {replicas: 1}", $"{Autoscaler}}}, spec: {{replicas: 6}}", null, "keeps its present spec.replicas")]
+    [InlineData("Node", "}", "}, spec: {taints: [{key: node.kubernetes.io/out-of-service, effect: NoExecute}]}", "}", "")]
+    [InlineData(
+        "ConfigMap", "managedFields: [{manager: m, fieldsV1: {'f:data': {'f:b': {}}}}]}, data: {b: old}",
+        "finalizers: [a], managedFields: [{manager: m, fieldsV1: {'f:data': {'f:c': {}}, 'f:metadata': {'f:finalizers': {}}}}]}, data: {c: new}",
+        "finalizers: [a], managedFields: [{manager: m, fieldsV1: {'f:data': {'f:b': {}}, 'f:metadata': {'f:finalizers': {}}}}]}, data: {b: old}",
+        "keeps the finalizer a")]
     [InlineData(
         "Node", "}, spec: {taints: [{key: node.kubernetes.io/not-ready, effect: NoSchedule}, {key: gpu, effect: NoSchedule}]}",
         "}, spec: {taints: [{key: typo, effect: NoExecute}, {key: node.kubernetes.io/disk-pressure, effect: NoSchedule}]}",
@@ -43,9 +51,9 @@ public sealed class ObjectGuardTests
 
     [Theory]
     [InlineData("finalizers: [a]}", "}", "finalizers: [a]}")]
-    [InlineData("finalizers: [a]}", "finalizers: [b]}", "finalizers: [b]}")]
+    [InlineData("finalizers: [a]}", "finalizers: [b]}", "finalizers: [a, b]}")]
     [InlineData("finalizers: [a]}", "finalizers: [foregroundDeletion], deletionTimestamp: '2026-01-01T00:00:00Z'}", "finalizers: [a]}")]
-    public async Task All_brings_back_finalizers_only_if_all_are_gone_or_a_deletion_is_taken_back(string old, string present, string expected)
+    public async Task All_brings_back_finalizers_and_drops_only_those_of_a_deletion(string old, string present, string expected)
     {
         var step = await UndoAsync("ConfigMap", $"labels: {{a: good}}, {old}", present, isAll: true);
         Assert.Equal(Text(Bytes("ConfigMap", $"labels: {{a: good}}, {expected}")), Text(step.Value));
@@ -89,6 +97,20 @@ public sealed class ObjectGuardTests
     }
 
     [Theory]
+    [InlineData("", 2)]
+    [InlineData("status", 1)]
+    public async Task The_status_of_a_custom_resource_counts_only_without_its_subresource(string subresource, int generation)
+    {
+        var value = $$"""
+            {"apiVersion":"example.com/v1","kind":"A","status":{"a":"one"},"metadata":{"name":"x","uid":"u","generation":1,
+            "managedFields":[{"manager":"m",{{(subresource is "" ? "" : $"\"subresource\":\"{subresource}\",")}}"fieldsV1":{"f:status":{} } }] } }
+            """;
+        var edit = await KeyEdit.OpenAsync(Guard(), Store, new("/registry/example.com/as/x"u8.ToArray(), Encoding.UTF8.GetBytes(value), 1, 1, 1, 0), default);
+        var plan = await edit.PlanAsync(edit.Value.Text.Replace("a: one", "a: two"), isExact: true, default);
+        Assert.Equal(generation, Read(plan.Wanted.Value)["metadata"]["generation"].Number);
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("uid: other")]
     public async Task An_edit_keeps_the_identity(string line)
@@ -101,6 +123,7 @@ public sealed class ObjectGuardTests
     [InlineData("ConfigMap", "finalizers: [a, b]}", "- b", "- c", "The edit removes the finalizer b. The edit adds the finalizer c.")]
     [InlineData("ConfigMap", Owner + "}", "uid: o", "uid: gone", "The edit changes the owner Pod/p.")]
     [InlineData("ConfigMap", "finalizers: [a], deletionTimestamp: '2026-01-01T00:00:00Z'}", "  - a\n", "", "The edit removes the finalizer a. The object stays until you run kubectl delete again.")]
+    [InlineData("Node", Flannel + "}", "manager: flannel", "manager: mine", "The edit changes its metadata.managedFields.")]
     [InlineData("Pod", "}, status: {phase: Running}", "Running", "Failed", "The edit changes its status.")]
     [InlineData("Node", "}, spec: {providerID: one}", "providerID: one", "unschedulable: true", "The edit removes its spec.providerID.")]
     [InlineData("Service", "}, spec: {clusterIP: 10.0.0.1}", "10.0.0.1", "10.0.0.2", "Its spec.clusterIP would change, on which other parts of the cluster depend.")]

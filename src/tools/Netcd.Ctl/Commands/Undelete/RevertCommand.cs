@@ -1,4 +1,3 @@
-using Netcd.Backup.Stores;
 using Netcd.Base;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
@@ -34,7 +33,7 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
         A key keeps its present lease, or gets its earlier one back. It is left out if that lease has ended, and with
         --prefix if it has or had any. Objects of Kubernetes keep what the cluster manages: their UID, finalizers,
         owners and status. Those that it keeps up to date, or whose earlier content may harm it, are left out.
-        --all writes what is left out.
+        --all writes what is left out, and takes the lease from a key that had none.
         """;
 
     private ProgramConsole Console => invocation.Console;
@@ -99,7 +98,8 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
             (source, target, cancellation) =>
                 new RevertCommand(invocation, options with { Encryption = EncryptionFlag.Read(invocation) }, target)
                     .RevertAsync(source, cancellation),
-            () => RestoreRun.Repeated(invocation, invocation.Changed(ShownFlag) ? [ShownFlag, Consent.Flag] : []));
+            revision => RestoreRun.Repeated(
+                invocation, revision, invocation.Changed(ShownFlag) ? [ShownFlag, Consent.Flag] : []));
     }
 
     private static string Count(long keys) => keys == 1 ? "1 key" : $"{keys} keys";
@@ -184,14 +184,10 @@ internal sealed class RevertCommand(Invocation invocation, RevertOptions options
             $"reverted {target.Restored} of {Count(planned)}; the state before is at revision {plan.ShownRevision}");
     }
 
-    // A continuous backup grows, and may get a gap, so its moment is named too.
     private string Again(Reversion plan)
     {
-        var isOpen = options.IsFromBackup && BackupStores.IsBackup(invocation.Text(StoreFlags.From))
-            && !invocation.Changed(BackupFlags.Revision) && !invocation.Changed(BackupFlags.Time);
-        var line = RestoreRun.Repeated(invocation, RevisionFlag, ShownFlag, Consent.Flag)
-            .Flag($"--{RevisionFlag}", plan.Revision).Flag($"--{ShownFlag}", plan.ShownRevision)
-            .Flag($"--{BackupFlags.Revision}", isOpen ? plan.Revision : 0).Flags([$"--{Consent.Flag}"]);
+        var line = RestoreRun.Repeated(invocation, plan.Revision, ShownFlag, Consent.Flag)
+            .Flag($"--{ShownFlag}", plan.ShownRevision).Flags([$"--{Consent.Flag}"]);
 
         // It is null only for a zero byte, which no argument has.
         return ConnectionFlags.Read(invocation).For(target.ClusterId).Etcdctl(line.Text()!);

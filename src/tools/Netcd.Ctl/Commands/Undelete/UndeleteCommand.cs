@@ -76,7 +76,7 @@ internal sealed class UndeleteCommand(Invocation invocation, IStoreReader source
             invocation,
             (source, target, cancellation) =>
                 new UndeleteCommand(invocation, source, target, span).RestoreAsync(cancellation),
-            () => RestoreRun.Repeated(invocation));
+            revision => RestoreRun.Repeated(invocation, invocation.Changed(BackupFlags.Time) ? revision : 0));
     }
 
     private static string Count(long keys) => keys == 1 ? "1 key" : $"{keys} keys";

@@ -91,14 +91,14 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
         var before = present.Read();
         var after = new ObjectPart(edited.Edit());
         KeepIdentity(edited, before);
-        ServerRecords.KeepMissingManagers(after, before);
-        ServerRecords.SetGenerations(edited.Resource, after, before);
+        FieldManagers.KeepIfMissing(after, before);
+        Generations.Set(edited.Resource, after, before);
         if (JsonNode.DeepEquals(before.Node, after.Node))
         {
             step.Skip(RestoreOutcome.Exists, "nothing differs");
         }
 
-        var fields = OwnedFields.DeletionMark.Concat(OwnedFields.Of(edited.Resource, before));
+        var fields = OwnedFields.Records.Concat(OwnedFields.Of(edited.Resource, before));
         List<string> risks =
         [
             .. fields.SelectMany(field => field.Changes(before, after)).Select(static text => $"the edit {text}"),
@@ -157,17 +157,23 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
 
         // Whoever takes back a deletion also takes back what it has done to finalizers and status.
         var isRevived = present.IsMarked && !item.IsMarked;
-        List<string> kept = [];
+        List<OwnedField> kept = [];
         foreach (var field in isRevived ? [] : OwnedFields.Of(item.Resource, now))
         {
-            var isLost = field.MayReturn && field.In(wanted).Exists && !field.In(now).Exists;
-            var notes = isLost && isAll ? [] : field.Keep(item, wanted, now);
-            item.Notes.AddRange(
-                notes.Select(note => isLost ? $"{note}, unless you give --{RemadeObjects.AllFlag}" : note));
-            kept.AddRange(notes.Count > 0 && field.Name is not ("labels" or "annotations") ? [field.Name] : []);
+            var whole = field.WithLost(wanted, now);
+            if (whole is not null && isAll)
+            {
+                field.Set(item, whole);
+            }
+            else if (field.Keep(item, wanted, now) is [.. var first, var last] notes)
+            {
+                item.Notes.AddRange(
+                    whole is null ? notes : [.. first, $"{last}, unless you give --{RemadeObjects.AllFlag}"]);
+                kept.Add(field);
+            }
         }
 
-        if (ServerRecords.AreAllThatDiffers(wanted, now))
+        if (Generations.AreAllThatDiffers(wanted, now))
         {
             step.IsTaken = true;
             step.Skip(
@@ -175,8 +181,8 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
                 string.Join("; ", ["only its status or what else Kubernetes manages differs", .. item.Notes[start..]]));
         }
 
-        ServerRecords.KeepManagers(wanted, now, kept);
-        ServerRecords.SetGenerations(item.Resource, wanted, now);
+        FieldManagers.Keep(wanted, now, kept);
+        Generations.Set(item.Resource, wanted, now);
         step.Pack();
     }
 }

@@ -22,7 +22,7 @@ internal sealed record OwnedField(string Path)
     /// <summary>Whether operators also remove the field by hand, and may want to undo that.</summary>
     public bool MayReturn { get; init; }
 
-    public string Name => Path[(Path.LastIndexOf('.') + 1)..];
+    public bool IsMap => Item is not null && NameOf is null;
 
     public ObjectPart In(ObjectPart content) => Path.Split('.').Aggregate(content, static (part, name) => part[name]);
 
@@ -59,6 +59,23 @@ internal sealed record OwnedField(string Path)
         return [.. Words("keeps", [.. added, .. changed]), .. Words("stays without", removed)];
     }
 
+    /// <summary>
+    /// Returns the field with what somebody has removed from it since; null if nothing can come back. An object has
+    /// only one controller, so owners come back only if it has none.
+    /// </summary>
+    public JsonNode? WithLost(ObjectPart old, ObjectPart present)
+    {
+        var (before, now) = (In(old), In(present));
+        if (!MayReturn || !now.Exists)
+        {
+            return MayReturn ? before.Node?.DeepClone() : null;
+        }
+
+        var names = before.Items.Concat(now.Items).Where(static one => one.Node is JsonValue)
+            .Select(static one => one.Text).Distinct().ToList();
+        return names.Count > now.Count ? new JsonArray([.. names.Select(static name => (JsonNode)name)]) : null;
+    }
+
     /// <summary>Says how the field differs.</summary>
     public List<string> Changes(ObjectPart before, ObjectPart after)
     {
@@ -71,6 +88,8 @@ internal sealed record OwnedField(string Path)
         var (added, removed, changed) = Compare(before, after);
         return [.. Words("removes", removed), .. Words("adds", added), .. Words("changes", changed)];
     }
+
+    public void Set(SavedObject item, JsonNode? value) => new ObjectPart(item.Edit()).SetAt(Path.Split('.'), value);
 
     private static List<string> Differing(List<Named> first, List<Named> second)
     {
@@ -104,29 +123,6 @@ internal sealed record OwnedField(string Path)
         VisibleText.Of($"{verb} the {Item}{(names.Count > 1 ? "s" : "")} {string.Join(", ", names.Take(NamesMax))}")
         + (names.Count > NamesMax ? $" and {names.Count - NamesMax} more" : ""),
     ];
-
-    private void Set(SavedObject item, JsonNode? value)
-    {
-        var parent = new ObjectPart(item.Edit());
-        foreach (var name in Path.Split('.')[..^1])
-        {
-            if (value is not null && !parent[name].Exists)
-            {
-                parent.Set(name, new JsonObject());
-            }
-
-            parent = parent[name];
-        }
-
-        if (value is null)
-        {
-            parent.Remove(Name);
-        }
-        else
-        {
-            parent.Set(Name, value);
-        }
-    }
 
     private readonly record struct Named(string Name, JsonNode? Node)
     {

@@ -7,6 +7,7 @@ namespace Netcd.Inspect.Cluster.Guarding;
 internal static class OwnedFields
 {
     private const string Nodes = "nodes";
+    private const string ByHand = "node.kubernetes.io/out-of-service:";
 
     private static readonly string[] Annotations =
     [
@@ -48,7 +49,7 @@ internal static class OwnedFields
         {
             Item = "taint",
             NameOf = static one => $"{one["key"].Text}:{one["effect"].Text}",
-            Owns = static name => StartsWithAny(name, Taints)
+            Owns = static name => (StartsWithAny(name, Taints) && !name.StartsWith(ByHand, StringComparison.Ordinal))
                 || name.Contains("/agent-not-ready:", StringComparison.Ordinal),
         }),
     ];
@@ -75,16 +76,25 @@ internal static class OwnedFields
     public static IReadOnlyList<OwnedField> Identity { get; } =
         [new("metadata.uid"), new("metadata.creationTimestamp")];
 
-    public static IReadOnlyList<OwnedField> DeletionMark { get; } =
-        [new("metadata.deletionTimestamp"), new("metadata.deletionGracePeriodSeconds")];
+    /// <summary>What the API server records beside the identity and the generation.</summary>
+    public static IReadOnlyList<OwnedField> Records { get; } =
+        [new("metadata.deletionTimestamp"), new("metadata.deletionGracePeriodSeconds"), new("metadata.managedFields")];
 
-    /// <summary>Returns the fields beside the identity and the mark.</summary>
+    /// <summary>Returns the fields beside the identity and the records.</summary>
     public static IEnumerable<OwnedField> Of(string resource, ObjectPart present)
     {
         var (labels, annotations) = (SetByControllers(present, "labels"), SetByControllers(present, "annotations"));
+        var known = Table.Where(one => one.Resource is null || one.Resource == resource);
+
+        // Such as the replicas that an autoscaler has chosen, or the default class of a claim.
+        var chosen = present["metadata"]["managedFields"].Items
+            .Where(static one => Controllers.Contains(one["manager"].Text))
+            .SelectMany(static one => one["fieldsV1"]["f:spec"].Members)
+            .Where(static one => one.Value.Count == 0 && one.Key.StartsWith("f:", StringComparison.Ordinal))
+            .Select(static one => new OwnedField($"spec.{one.Key[2..]}"));
         return
         [
-            .. Table.Where(one => one.Resource is null || one.Resource == resource).Select(static one => one.Field),
+            .. known.Select(static one => one.Field).Concat(chosen).DistinctBy(static field => field.Path),
             new("metadata.labels") { Item = "label", Owns = labels.Contains },
             new("metadata.annotations")
             {

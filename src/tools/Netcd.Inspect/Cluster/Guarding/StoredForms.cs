@@ -79,6 +79,11 @@ internal sealed class StoredForms(LiveCluster live, EncryptionConfig? config)
     private async Task CheckUnreadAsync(IStoreReader source, RestoreStep step)
     {
         var item = step.Item;
+        if (step.Present is { IsDamaged: false, Problem: { } problem } && LabelOf(step.Value) is null)
+        {
+            step.RefuseForm($"it would be written in plain text, but {problem}");
+        }
+
         if (item.Problem is null || LabelOf(step.Value) is not { } label)
         {
             return;

@@ -38,6 +38,28 @@ internal static class ContentEdits
         }
     }
 
+    /// <summary>Sets a member further down, and creates its parents. Null removes it.</summary>
+    public static void SetAt(this ObjectPart part, string[] path, JsonNode? value)
+    {
+        foreach (var name in path[..^1])
+        {
+            if (value is not null && !part[name].Exists)
+            {
+                part.Set(name, new JsonObject());
+            }
+
+            part = part[name];
+        }
+
+        if (value is null)
+        {
+            part.Remove(path[^1]);
+            return;
+        }
+
+        part.Set(path[^1], value);
+    }
+
     /// <summary>
     /// Whether a client has set a field of the specification, and not the API server or the scheduler. Returns null if
     /// the object does not record that.

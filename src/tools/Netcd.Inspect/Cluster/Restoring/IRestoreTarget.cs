@@ -15,7 +15,7 @@ public interface IRestoreTarget
     IReadOnlyList<ReadOnlyMemory<byte>> Skipped { get; }
 
     /// <summary>
-    /// Creates a key unless it exists, with its lease if that still runs. Keys are written in order, several at once.
+    /// Creates an object unless it exists, with its lease if that still runs. Several are written at once, in order.
     /// </summary>
     Task AddAsync(StoredKey key, CancellationToken cancellation);
 

@@ -53,6 +53,7 @@ public sealed class LargeWriteTests
     [Theory]
     [InlineData("revert --prefix /app/ --rev=1001 --yes", "250 of 1000 keys")]
     [InlineData("undelete --prefix /app/ --yes", "250 keys")]
+    [InlineData("undelete --prefix /app/ --yes --from=BACKUP --to-time=TIME", "250 keys")]
     public async Task A_write_that_is_refused_midway_says_how_far_it_came_and_its_advice_works(string line, string count)
     {
         using var directory = new TemporaryDirectory();
@@ -67,6 +68,12 @@ public sealed class LargeWriteTests
         }
 
         await ForEachAsync(number => kv.PutAsync($"/app/{number}", "v"));
+        if (line.Contains("BACKUP", StringComparison.Ordinal))
+        {
+            Assert.Equal(0, (await RunAsync(cluster, $"backup run --once --to={directory.File("backup")}")).Code);
+            line = line.Replace("BACKUP", directory.File("backup"), StringComparison.Ordinal).Replace("TIME", $"{DateTime.UtcNow:O}", StringComparison.Ordinal);
+        }
+
         await kv.DeleteAsync("/app/", new DeleteOptions { IsPrefix = true });
         await LimitAsync(250);
 
@@ -74,9 +81,29 @@ public sealed class LargeWriteTests
         Assert.Contains($"Stopped early. {count} were written.\n", stopped.Error, StringComparison.Ordinal);
         Assert.Equal((1, 250), (stopped.Code, await CountAsync()));
         var (rest, undo) = (CommandsOf(stopped.Error)[0], CommandsOf(stopped.Error)[1]);
+
+        // A time may be relative, so the command names the revision.
+        Assert.Equal(line != "undelete --prefix /app/ --yes", rest.Contains(" --rev=1001 ", StringComparison.Ordinal));
         Assert.Equal((0, 0), ((await PasteAsync(CommandsOf((await PasteAsync(undo)).Output)[0])).Code, await CountAsync()));
         await LimitAsync(Keys);
         Assert.Equal((0, Keys), ((await PasteAsync(rest)).Code, await CountAsync()));
+    }
+
+    [Fact]
+    public async Task Objects_that_came_back_before_the_stop_are_listed_for_kubectl()
+    {
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory.File("limits"), "/registry/ 2");
+        await using var cluster = await EtcdTestCluster.StartAsync(new EtcdTestClusterOptions { Flags = [$"--key-limits={directory.File("limits")}"] });
+        foreach (var name in "abc")
+        {
+            await cluster.Client.Kv.PutAsync($"/registry/minions/{name}", RunningConsole.Stored($"{{apiVersion: v1, kind: Node, metadata: {{name: {name}, uid: {name}}}}}"));
+            await cluster.Client.Kv.DeleteAsync($"/registry/minions/{name}");
+        }
+
+        var stopped = await RunAsync(cluster, "undelete --prefix /registry/ --yes");
+        Assert.Matches("(?s)2 of 3 keys were written.*delete them with kubectl", stopped.Error);
+        Assert.StartsWith("+ /registry/minions/a\n+ /registry/minions/b\nrevision", (await PasteAsync(CommandsOf(stopped.Error)[^1])).Output, StringComparison.Ordinal);
     }
 
     private static async Task ForEachAsync(Func<int, Task> action)

@@ -83,6 +83,9 @@ public sealed class RevertCommandTests : IAsyncLifetime
         Assert.StartsWith("keep /leader (it has or had a lease", (await RunAsync("revert", "--prefix", "/", $"--rev={good}", "--yes")).Output, StringComparison.Ordinal);
         Assert.StartsWith($"revert /leader\n    ~ (lease none -> {lease:x16})\n", (await RunAsync("revert", "/leader", $"--rev={good}", "--yes")).Output, StringComparison.Ordinal);
         Assert.Equal(lease, (await Kv.GetAsync("/leader")).Kvs[0].Lease);
+        Assert.Contains("--all removes it", (await RunAsync("revert", "/leader", $"--rev={good + 1}", "--yes")).Output, StringComparison.Ordinal);
+        await RunAsync("revert", "/leader", $"--rev={good + 1}", "--yes", "--all");
+        Assert.Equal(0, (await Kv.GetAsync("/leader")).Kvs[0].Lease);
     }
 
     [Theory]
@@ -101,8 +104,10 @@ public sealed class RevertCommandTests : IAsyncLifetime
         Assert.Equal((0, "/leader=a"), ((await RunAsync("revert", "/leader", $"--rev={good}", "--yes", "--all")).Code, await KeysAsync()));
     }
 
-    [Fact]
-    public async Task Of_many_keys_each_gets_its_own_lease_back_if_that_runs()
+    [Theory]
+    [InlineData("")]
+    [InlineData("u:p")]
+    public async Task Of_many_keys_each_gets_its_own_lease_back_if_that_runs(string user)
     {
         List<long> leases = [];
         for (var number = 10; number < 30; number++)
@@ -113,7 +118,17 @@ public sealed class RevertCommandTests : IAsyncLifetime
 
         var good = (await Kv.DeleteAsync("/", new DeleteOptions { IsPrefix = true })).Header.Revision - 1;
         await Task.WhenAll(leases.Where((_, index) => index % 3 == 0).Select(lease => _cluster.Client.Leases.RevokeAsync(lease)));
-        Assert.Equal(0, (await RunAsync("revert", "--prefix", "/", $"--rev={good}", "--yes", "--all")).Code);
+
+        // This user may not list the leases, because one has a key of somebody else.
+        await Kv.PutAsync("other", "v", new PutOptions { Lease = (await _cluster.Client.Leases.GrantAsync(3600)).ID });
+        string[] setup = ["user add root:p", "user grant-role root root", "user add u:p", "role add r", "role grant-permission r readwrite / --prefix", "user grant-role u r", "auth enable"];
+        foreach (var line in user is "" ? [] : setup)
+        {
+            Assert.Equal(0, (await RunAsync(line.Split(' '))).Code);
+        }
+
+        Assert.Equal(0, (await RunAsync("revert", "--prefix", "/", $"--rev={good}", "--yes", "--all", $"--user={user}")).Code);
+        await (user is "" ? Task.CompletedTask : RunAsync("auth", "disable", "--user=root:p"));
         Assert.Equal(leases.Select((lease, index) => index % 3 == 0 ? 0 : lease), (await Kv.GetAsync("/", new() { IsPrefix = true })).Kvs.Select(pair => pair.Lease));
     }
 
@@ -201,6 +216,16 @@ public sealed class RevertCommandTests : IAsyncLifetime
         await Kv.DeleteAsync(Key);
         await Kv.PutAsync(Key, "k8s:enc:aescbc:v1:key1:new");
         Assert.StartsWith($"refuse {Key} (it was deleted and created again", (await RunAsync("revert", Key, $"--rev={old}", "--yes")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_encrypted_object_does_not_become_plain_without_its_key()
+    {
+        const string Key = "/registry/secrets/shop/x";
+        await PutAsync($"{Key}2", "{apiVersion: v1, kind: Secret, metadata: {name: x2, namespace: shop, uid: v}}");
+        var old = await PutAsync(Key, "{apiVersion: v1, kind: Secret, metadata: {name: x, namespace: shop, uid: u}}");
+        await Kv.PutAsync(Key, "k8s:enc:aescbc:v1:key1:new");
+        Assert.StartsWith($"refuse {Key} (it would be written in plain text", (await RunAsync("revert", Key, $"--rev={old}", "--yes")).Output, StringComparison.Ordinal);
     }
 
     [Fact]

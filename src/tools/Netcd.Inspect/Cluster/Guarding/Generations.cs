@@ -4,23 +4,23 @@ using Netcd.Inspect.Cluster.Recovery;
 
 namespace Netcd.Inspect.Cluster.Guarding;
 
-/// <summary>What the API server itself records when it updates an object: generations, and who manages what.</summary>
-internal static class ServerRecords
+/// <summary>Counts the generations of an object as the API server does in an update.</summary>
+internal static class Generations
 {
-    private const string Managers = "managedFields";
     private const string TemplateGeneration = "deprecated.daemonset.template.generation";
 
-    /// <summary>Whether two objects differ in nothing else.</summary>
+    /// <summary>Whether two objects differ only in what the API server counts and records.</summary>
     public static bool AreAllThatDiffers(ObjectPart first, ObjectPart second) =>
         JsonNode.DeepEquals(Without(first).Node, Without(second).Node);
 
     /// <summary>Controllers skip an object whose generation they have seen.</summary>
-    public static void SetGenerations(string resource, ObjectPart wanted, ObjectPart present)
+    public static void Set(string resource, ObjectPart wanted, ObjectPart present)
     {
         var (before, after) = (Without(present), Without(wanted));
         bool Differs(Func<ObjectPart, ObjectPart> part) => !JsonNode.DeepEquals(part(before).Node, part(after).Node);
         var isNew = before.Members.Concat(after.Members)
                 .Any(one => one.Key is not ("metadata" or "status") && Differs(content => content[one.Key]))
+            || (HasOrdinaryStatus(resource, present) && Differs(static one => one["status"]))
             || (resource == ResourceWords.Deployments && Differs(static one => one["metadata"]["annotations"]))
             || (resource == "endpointslices" && Differs(static one => one["metadata"]["labels"]));
 
@@ -42,36 +42,15 @@ internal static class ServerRecords
         }
     }
 
-    /// <summary>
-    /// Takes the present managers of the fields that an undo keeps. A controller that applies its finalizer can remove
-    /// it only as its manager.
-    /// </summary>
-    public static void KeepManagers(ObjectPart wanted, ObjectPart present, IEnumerable<string> kept)
-    {
-        var names = kept.Select(static name => $"\"f:{name}\"").ToList();
-        var managers = present["metadata"][Managers].Items.Where(one => one["fieldsV1"].Node?.ToJsonString() is { } text
-            && names.Exists(name => text.Contains(name, StringComparison.Ordinal))).ToList();
-        if (managers.Count > 0)
-        {
-            var all = managers.Concat(wanted["metadata"][Managers].Items).DistinctBy(
-                static one => (one["manager"].Text, one["operation"].Text, one["subresource"].Text));
-            wanted["metadata"].Set(Managers, new JsonArray([.. all.Select(static one => one.Node?.DeepClone())]));
-        }
-    }
-
-    /// <summary>As in an update, a text without managers leaves them as they are.</summary>
-    public static void KeepMissingManagers(ObjectPart wanted, ObjectPart present)
-    {
-        if (!wanted["metadata"][Managers].Exists && present["metadata"][Managers].Node is { } managers)
-        {
-            wanted["metadata"].Set(Managers, managers.DeepClone());
-        }
-    }
+    // A custom resource may lack the subresource. Its status is then written with the rest.
+    private static bool HasOrdinaryStatus(string resource, ObjectPart content) =>
+        resource.Contains('.', StringComparison.Ordinal) && content["metadata"]["managedFields"].Items.Any(
+            static one => !one["subresource"].Exists && one["fieldsV1"]["f:status"].Exists);
 
     private static ObjectPart Without(ObjectPart content)
     {
         var copy = new ObjectPart(content.Node?.DeepClone());
-        copy["metadata"].Remove("generation", "resourceVersion", "selfLink", Managers);
+        copy["metadata"].Remove("generation", "resourceVersion", "selfLink", "managedFields");
         copy["metadata"]["annotations"].Remove(TemplateGeneration);
         copy["metadata"].RemoveIfEmpty("annotations");
         return copy;
