@@ -16,9 +16,9 @@ internal static partial class SecretNames
         (?: passw(?:or)?d[\w.-]{0,30} | passphrase | secret | (?<!pull)secrets | tokens? | credentials?
           | (?: api | access | secret | private | client | encryption | signing | master | license | account | auth
               | session | shared | ssh ) [_.-]?keys?(?:-data|_base)?
-          | (?<![a-z]|proxy_) (?:pass|pwd|pw|dsn) | (?:require|db|pg)pass
+          | (?<![a-z]) (?:pass(?<!(?-i:proxy_pass))|pwd|pw|dsn) | (?:require|db|pg)pass
           | auths | masterauth | basic[_.-]?auth | authorization
-          | (?-i: (?<=[a-z])(?:Pass|Pwd) | (?<=[A-Z\d]_)(?<!CERT_)(?:KEY|AUTH|SALT)
+          | (?-i: (?<=[a-z])(?:Pass|Pwd) | (?<=[A-Z\d]_)(?:KEY|(?<!CERT_)AUTH|SALT)
                 | (?<![A-Z]) (?:PASS|SECRET|TOKEN|(?:API|ACCESS|PRIVATE|SECRET)_KEY)
                   _(?!NAME|FILE|PATH|DIR|URL|URI|ID$|TTL|REF|TYPE|ENABLED|EXPIR) [A-Z\d]+ ) ) $
         """;

@@ -83,7 +83,8 @@ internal static class SecretParts
         var holdsSecrets = isSecret && takesStructures;
         if (node is JsonObject members)
         {
-            var isVariable = members.Any(static one => (Is(one.Key, "name") || Is(one.Key, "key"))
+            var isVariable = members.Any(static one =>
+                (Is(one.Key, "name") || Is(one.Key, "key") || Is(one.Key, "id"))
                 && SecretNames.IsName(new ObjectPart(one.Value).Text));
             for (var index = 0; index < members.Count; index++)
             {
@@ -138,8 +139,9 @@ internal static class SecretParts
             return SecretText.Replace(text, replace);
         }
 
+        var isObject = copy.ContainsKey("apiVersion") && new ObjectPart(copy)["metadata"]["name"].Exists;
         var isChanged = false;
-        Visit(copy, isSecret: false, takesStructures: !copy.ContainsKey("apiVersion"), secret =>
+        Visit(copy, isSecret: false, takesStructures: !isObject, secret =>
         {
             var shown = replace(secret);
             isChanged |= shown != secret;

@@ -11,6 +11,8 @@ internal static partial class SecretText
 {
     public const int TimeoutMilliseconds = 10_000;
 
+    private const int LineLengthMax = 300;
+
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
         | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture;
 
@@ -23,7 +25,7 @@ internal static partial class SecretText
     // In a list of variables, the field "name" says what the field "value" holds. An error goes on after a path.
     private const string Assignment = """
         \G (?: \\?["']? ,? (?:[ \t]{1,40}\#[^\n]{0,200})? \s{0,200} \\?["']?value )? \\?["']? [ \t]{0,40}
-        (?: = | : (?<! (?:^|\s) \.?/[^\s"']{0,200} : ) ) [ \t]{0,40}
+        (?: = | : (?<! \w[ ] \.?/[^\s"']{0,200} : ) ) [ \t]{0,40}
         """;
 
     // The argument after a flag: in a list, in lines of YAML, or for a shell. An error goes on after a flag, too.
@@ -48,7 +50,7 @@ internal static partial class SecretText
 
     // The end of a line of YAML whose value is in the next ones.
     private const string BlockStart = """
-        \G (?:![\w!]{0,40}[ ]{0,9})? (?<mark>[|>][-+\d]{0,2})? [ \t]{0,40} (?:(?<=\s)\#[^\r\n]*)? (?=\r?\n|$)
+        \G (?<mark> (?:![\w!]{0,40}[ ]{1,9})? [|>][-+\d]{0,2} )? [ \t]{0,40} (?:(?<=\s)\#[^\r\n]*)? (?=\r?\n|$)
         """;
 
     public static string Replace(string text, Func<string, string> replace)
@@ -102,7 +104,9 @@ internal static partial class SecretText
             }
 
             // In a text with escapes, the letter of \n is no part of the name.
-            start += start > 0 && text[start - 1] == '\\' && start < at + distance ? 1 : 0;
+            start += start > 0 && text.AsSpan(start - 1) is ['\\', 'n' or 'r' or 't', ..] && start < at + distance
+                ? 1
+                : 0;
             var secret = SecretNames.IsName(text.AsSpan(start..end)) ? ValueAfter(text, start, end) : default;
             yield return secret;
             at = Math.Max(end, secret.End);
@@ -125,12 +129,20 @@ internal static partial class SecretText
         gap = gap.Success ? gap : (text[name] == '-' ? ArgumentAt() : DirectiveAt()).Match(text, end);
         var at = end + gap.Length;
         return !gap.Success || HarmlessAt().IsMatch(text, at) ? default
-            : QuotedAt().Match(text, at) is { Success: true } quoted ? RangeOf(quoted)
+            : !ClosesQuote(text, at) && QuotedAt().Match(text, at) is { Success: true } quoted ? RangeOf(quoted)
             : gap.Groups["word"].Success ? Until(text, at, " \t\r\n")
             : gap.Groups["item"].Success ? Until(text, at, ",]\r\n")
             : BlockStartAt().Match(text, at) is { Success: true } block ? Block(text, at, block)
             : text[at] is '[' or '{' ? (at, Math.Max(AfterBracket(text, at), Until(text, at, "\r\n").End))
             : Until(text, at, "\r\n");
+    }
+
+    // As in a prompt: echo "Password: "
+    private static bool ClosesQuote(string text, int at)
+    {
+        var before = text.AsSpan(Math.Max(0, at - LineLengthMax)..at);
+        return text.AsSpan(at) is ['"' or '\'', ..] && (at < LineLengthMax || before.Contains('\n'))
+            && before[(before.LastIndexOf('\n') + 1)..].Count(text[at]) % 2 == 1;
     }
 
     private static (int Start, int End) Until(string text, int start, string ends) =>
@@ -154,10 +166,12 @@ internal static partial class SecretText
         var line = text.AsSpan((text.AsSpan(0, at).LastIndexOf('\n') + 1)..at);
         var isItem = line.Trim() is "-";
         var indent = Math.Max(0, line.IndexOfAnyExcept(isItem ? " \t" : " \t-"));
-        var (start, end) = (at + block.Length, at + block.Length);
+
+        // Without a mark, what looks like a comment may be the password.
+        var (start, end) = (block.Groups["mark"].Success ? at + block.Length : at, at + block.Length);
         for (var next = text.IndexOf('\n', end) + 1; next > 0; next = text.IndexOf('\n', next) + 1)
         {
-            var stop = Until(text, next, "\r\n").End;
+            var stop = next + text.AsSpan(next..Until(text, next, "\n").End).TrimEnd('\r').Length;
             var depth = text.AsSpan(next..stop).IndexOfAnyExcept(" \t");
             if (depth >= 0 && depth <= indent
                 && (depth < indent || block.Groups["mark"].Success || text.AsSpan(next + depth) is not ['-', ' ', ..]))

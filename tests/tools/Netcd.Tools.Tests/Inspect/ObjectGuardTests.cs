@@ -15,7 +15,12 @@ public sealed class ObjectGuardTests
     private const string Owner = "ownerReferences: [{apiVersion: v1, kind: Pod, name: p, uid: o}]";
     private const string Flannel = "managedFields: [{manager: flannel, operation: Update, subresource: status, fieldsV1: {'f:metadata': {'f:annotations': {'f:ip': {}}}}}]";
     private const string Autoscaler = "managedFields: [{manager: kube-controller-manager, subresource: scale, fieldsV1: {'f:spec': {'f:replicas': {}}}}]";
+    private const string Applier = "managedFields: [{manager: kubectl, fieldsV1: {'f:spec': {'f:template': {}}}}]";
+    private const string Scaler = "managedFields: [{manager: kubectl, fieldsV1: {'f:spec': {'f:replicas': {}}}}]";
     private const string Driver = "{manager: driver, operation: Apply, fieldsV1: {'f:metadata': {'f:finalizers': {}}}}";
+
+    private const string One = "{manager: one, fieldsV1: {'f:metadata': {'f:finalizers': {'v:\"a\"': {}}}}}";
+    private const string Two = "{manager: two, fieldsV1: {'f:metadata': {'f:finalizers': {'v:\"b\"': {}}}}}";
 
     private FakeStore Store { get; } = NewStore();
 
@@ -30,7 +35,9 @@ public sealed class ObjectGuardTests
     [InlineData("PersistentVolume", "}", "}, spec: {claimRef: {name: c, uid: c}}, status: {phase: Bound}", null, "keeps its present status; keeps its present spec.claimRef")]
     [InlineData("Node", "}", "}, spec: {providerID: 'aws:///i-1', podCIDR: 10.0.0.0/24}", null, "keeps its present spec.providerID; keeps its present spec.podCIDR")]
     [InlineData("Node", "}", $"annotations: {{ip: x, note: two}}, {Flannel}}}", $"annotations: {{ip: x}}, {Flannel}}}", "keeps the annotation ip")]
-    [InlineData("Deployment", "}, spec: {replicas: 1}", $"{Autoscaler}}}, spec: {{replicas: 6}}", null, "keeps its present spec.replicas")]
+    [InlineData("Deployment", "}, spec: {replicas: 1}", $"{Autoscaler}}}, spec: {{replicas: 6}}", null, "keeps its present spec.replicas, unless you give --all")]
+    [InlineData("Deployment", $"{Applier}}}, spec: {{replicas: 1}}", $"{Applier}}}, spec: {{replicas: 8}}", null, "keeps its present spec.replicas, unless you give --all")]
+    [InlineData("Deployment", $"{Scaler}}}, spec: {{replicas: 5}}", $"{Applier}}}, spec: {{replicas: 1}}", $"{Scaler}}}, spec: {{replicas: 5}}", "")]
     [InlineData("Node", "}", "}, spec: {taints: [{key: node.kubernetes.io/out-of-service, effect: NoExecute}]}", "}", "")]
     [InlineData(
         "ConfigMap", "managedFields: [{manager: m, fieldsV1: {'f:data': {'f:b': {}}}}]}, data: {b: old}",
@@ -53,10 +60,18 @@ public sealed class ObjectGuardTests
     [InlineData("finalizers: [a]}", "}", "finalizers: [a]}")]
     [InlineData("finalizers: [a]}", "finalizers: [b]}", "finalizers: [a, b]}")]
     [InlineData("finalizers: [a]}", "finalizers: [foregroundDeletion], deletionTimestamp: '2026-01-01T00:00:00Z'}", "finalizers: [a]}")]
+    [InlineData($"finalizers: [a], managedFields: [{One}]}}", $"finalizers: [b], managedFields: [{Two}]}}", $"finalizers: [a, b], managedFields: [{One}, {Two}]}}")]
     public async Task All_brings_back_finalizers_and_drops_only_those_of_a_deletion(string old, string present, string expected)
     {
         var step = await UndoAsync("ConfigMap", $"labels: {{a: good}}, {old}", present, isAll: true);
         Assert.Equal(Text(Bytes("ConfigMap", $"labels: {{a: good}}, {expected}")), Text(step.Value));
+    }
+
+    [Fact]
+    public async Task All_takes_back_what_an_autoscaler_has_set()
+    {
+        var step = await UndoAsync("Deployment", "}, spec: {replicas: 6}", $"{Autoscaler}}}, spec: {{replicas: 2}}", isAll: true);
+        Assert.Equal((true, 6), (step.IsWritten, Read(step.Value)["spec"]["replicas"].Number));
     }
 
     [Fact]

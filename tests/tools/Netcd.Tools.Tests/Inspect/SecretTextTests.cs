@@ -23,6 +23,9 @@ public sealed class SecretTextTests
     [InlineData("requirepass «x»\nENV DB_PASSWORD «x»\nport 1")]
     [InlineData("listener failed: open /etc/pki/master.key: no such file or directory")]
     [InlineData("invalid value \"yes\" for ETCD_CLIENT_CERT_AUTH: not a boolean; --auth-token is invalid")]
+    [InlineData("DB_PASSWORD=«!Winter2026»\npassword = «#abc»\ntoken: «!abc»\nopen")]
+    [InlineData("echo \"Enter password: «\"»\nDB_PASSWORD=\"«x»\"")]
+    [InlineData("PROXY_PASS=«x»\nproxy_pwd=«x»\nTLS_CERT_KEY=«x»\n/prod/db/password: «x»\nApp\\ApiKey=«x»")]
     [InlineData("proxy_pass: http://a\nbypass: b")]
     public void Only_the_secret_is_hidden_also_in_the_copy_of_kubectl_apply(string marked)
     {
@@ -43,6 +46,7 @@ public sealed class SecretTextTests
     [InlineData("token=[\n")]
     [InlineData("/token: ")]
     [InlineData("token:\n\n")]
+    [InlineData("password:\n\r")]
     [InlineData("://a:b")]
     public void A_long_repetitive_text_is_masked_to_its_end(string piece) => Assert.EndsWith(
         "***", SecretValues.HideIn($"{string.Concat(Enumerable.Repeat(piece, 100_000))} open\ntoken=x"), StringComparison.Ordinal);

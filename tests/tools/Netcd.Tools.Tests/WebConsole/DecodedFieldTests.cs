@@ -61,6 +61,7 @@ public sealed class DecodedFieldTests
     [InlineData("""{"host":"open","dbPass":"XYZ","encryptionKey":"XYZ","Authorization":"Bearer XYZ","sentry_dsn":"https://XYZ@example.com/1"}""")]
     [InlineData("{apiVersion: v1, kind: Pod, metadata: {name: open}, spec: {containers: [{command: [redis-server, --requirepass], args: [XYZ]}]}}")]
     [InlineData("""{"host":"open","auths":{"r":{"auth":"XYZ"}}}""")]
+    [InlineData("""{"host":"open","inner":"{\"apiVersion\":\"v1\",\"credentials\":{\"admin\":\"XYZ\"},\"a\":{\"id\":\"db_password\",\"value\":\"XYZ\"}}"}""")]
     [InlineData("Server=open;Pwd=XYZ")]
     public async Task A_secret_part_is_hidden_and_the_rest_is_shown_and_found(string value)
     {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Netcd.Client;
+using Netcd.TestKit;
 
 namespace Netcd.WebConsole.Tests;
 
@@ -97,6 +98,22 @@ public sealed class KeyWriteTests
 
         var values = (await console.Client.Kv.GetAsync("/", new() { IsPrefix = true })).Kvs.CountBy(pair => pair.Value.ToStringUtf8());
         Assert.Equal([new("new", 550), new("good", 550)], values);
+    }
+
+    [Fact]
+    public async Task A_write_that_ends_early_says_how_far_it_came()
+    {
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory.File("limits"), "/a/ 2");
+        await using var console = await RunningConsole.StartAsync(allowsWrites: true, memberFlags: [$"--key-limits={directory.File("limits")}"]);
+        foreach (var name in "xyz")
+        {
+            await console.Client.Kv.PutAsync($"/a/{name}", "v");
+            await console.Client.Kv.DeleteAsync($"/a/{name}");
+        }
+
+        var result = await console.SendAsync($"restore?prefix=/a/&plan={(await console.AskAsync("restore-plan?prefix=/a/"))["plan"]}", HttpMethod.Post);
+        Assert.Matches("too many keys.* 2 of 3 keys were written.*revert these keys to revision 7", result.Body);
     }
 
     [Fact]

@@ -36,9 +36,9 @@ internal sealed class RunningConsole : IAsyncDisposable
 
     public string Token => Url.Query["?token=".Length..];
 
-    public static async Task<RunningConsole> StartAsync(bool allowsWrites = false, ConsoleOptions? options = null)
+    public static async Task<RunningConsole> StartAsync(bool allowsWrites = false, ConsoleOptions? options = null, string[]? memberFlags = null)
     {
-        var console = new RunningConsole(await EtcdTestCluster.StartAsync());
+        var console = new RunningConsole(await EtcdTestCluster.StartAsync(new EtcdTestClusterOptions { Flags = memberFlags ?? [] }));
         await console.ServeAsync(console.ClusterSource(allowsWrites, backup: null), options);
         return console;
     }

@@ -21,34 +21,38 @@ internal static class FieldManagers
         }
     }
 
-    /// <summary>Gives the fields that an undo keeps to their present managers. Others have those of then.</summary>
-    public static void Keep(ObjectPart wanted, ObjectPart present, List<OwnedField> kept)
+    /// <summary>Gives a field that an undo keeps to its present managers alone.</summary>
+    public static void Keep(ObjectPart wanted, ObjectPart present, OwnedField field)
+    {
+        foreach (var entry in wanted["metadata"][Entries].Items)
+        {
+            PathsOf(field, entry).ForEach(path => Remove(entry, path));
+        }
+
+        Add(wanted, present, field);
+    }
+
+    /// <summary>Adds the present managers of a field to those of then.</summary>
+    public static void Add(ObjectPart wanted, ObjectPart present, OwnedField field)
     {
         List<ObjectPart> entries = [.. wanted["metadata"][Entries].Items.Select(Copy)];
-        foreach (var field in kept)
+        foreach (var entry in present["metadata"][Entries].Items)
         {
-            entries.ForEach(entry => PathsOf(field, entry).ForEach(path => Remove(entry, path)));
-            foreach (var entry in present["metadata"][Entries].Items)
+            foreach (var path in PathsOf(field, entry))
             {
-                foreach (var path in PathsOf(field, entry))
+                var own = entries.Find(one => IdOf(one) == IdOf(entry));
+                if (!own.Exists)
                 {
-                    var own = entries.Find(one => IdOf(one) == IdOf(entry));
-                    if (!own.Exists)
-                    {
-                        entries.Add(own = Copy(entry));
-                        own.Remove(Fields);
-                    }
-
-                    own.SetAt(path, At(entry, path).Node?.DeepClone());
+                    entries.Add(own = Copy(entry));
+                    own.Remove(Fields);
                 }
+
+                own.SetAt(path, At(entry, path).Node?.DeepClone());
             }
         }
 
-        if (kept.Count > 0)
-        {
-            wanted["metadata"].Set(Entries, new JsonArray([.. entries.Select(static one => one.Node)]));
-            wanted["metadata"].RemoveItems(Entries, static entry => !entry[Fields].Exists);
-        }
+        wanted["metadata"].Set(Entries, new JsonArray([.. entries.Select(static one => one.Node)]));
+        wanted["metadata"].RemoveItems(Entries, static entry => !entry[Fields].Exists);
     }
 
     private static ObjectPart Copy(ObjectPart entry) => new(entry.Node?.DeepClone());
@@ -63,9 +67,10 @@ internal static class FieldManagers
     private static List<string[]> PathsOf(OwnedField field, ObjectPart entry)
     {
         string[] path = [Fields, .. field.Path.Split('.').Select(static name => $"f:{name}")];
-        return !field.IsMap ? At(entry, path).Exists ? [path] : [] :
+        var part = At(entry, path);
+        return !field.IsMap && part.Count == 0 ? part.Exists ? [path] : [] :
         [
-            .. At(entry, path).Members.Where(one => one.Key is ['f', ':', .. var name] && field.Owns(name))
+            .. part.Members.Where(one => !field.IsMap || (one.Key is ['f', ':', .. var name] && field.Owns(name)))
                 .Select(one => (string[])[.. path, one.Key]),
         ];
     }

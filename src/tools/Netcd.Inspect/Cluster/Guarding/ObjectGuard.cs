@@ -60,8 +60,9 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
     }
 
     /// <summary>Returns what deleting an object's key passes over.</summary>
-    public static IEnumerable<string> Skipped(SavedObject present) => OwnedFields.Of(present.Resource, default)
-        .Where(static field => field.Item == "finalizer").SelectMany(field => field.Changes(present.Read(), default));
+    public static IEnumerable<string> Skipped(SavedObject present) =>
+        OwnedFields.Of(present.Resource, default, default).Where(static field => field.Item == "finalizer")
+            .SelectMany(field => field.Changes(present.Read(), default));
 
     /// <inheritdoc cref="ObjectRecognizer.IdentifyAsync"/>
     public ValueTask<SavedObject?> IdentifyAsync(StoredKey key, CancellationToken cancellation) =>
@@ -98,7 +99,7 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
             step.Skip(RestoreOutcome.Exists, "nothing differs");
         }
 
-        var fields = OwnedFields.Records.Concat(OwnedFields.Of(edited.Resource, before));
+        var fields = OwnedFields.Records.Concat(OwnedFields.Of(edited.Resource, before, after));
         List<string> risks =
         [
             .. fields.SelectMany(field => field.Changes(before, after)).Select(static text => $"the edit {text}"),
@@ -157,19 +158,19 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
 
         // Whoever takes back a deletion also takes back what it has done to finalizers and status.
         var isRevived = present.IsMarked && !item.IsMarked;
-        List<OwnedField> kept = [];
-        foreach (var field in isRevived ? [] : OwnedFields.Of(item.Resource, now))
+        foreach (var field in isRevived ? [] : OwnedFields.Of(item.Resource, now, wanted))
         {
             var whole = field.WithLost(wanted, now);
             if (whole is not null && isAll)
             {
                 field.Set(item, whole);
+                FieldManagers.Add(wanted, now, field);
             }
-            else if (field.Keep(item, wanted, now) is [.. var first, var last] notes)
+            else if (!(field.IsGuess && isAll) && field.Keep(item, wanted, now) is [.. var first, var last])
             {
-                item.Notes.AddRange(
-                    whole is null ? notes : [.. first, $"{last}, unless you give --{RemadeObjects.AllFlag}"]);
-                kept.Add(field);
+                var way = whole is not null || field.IsGuess ? $", unless you give --{RemadeObjects.AllFlag}" : "";
+                item.Notes.AddRange([.. first, last + way]);
+                FieldManagers.Keep(wanted, now, field);
             }
         }
 
@@ -181,7 +182,6 @@ public sealed class ObjectGuard(IStoreReader target, Func<KindTable> kinds, Encr
                 string.Join("; ", ["only its status or what else Kubernetes manages differs", .. item.Notes[start..]]));
         }
 
-        FieldManagers.Keep(wanted, now, kept);
         Generations.Set(item.Resource, wanted, now);
         step.Pack();
     }

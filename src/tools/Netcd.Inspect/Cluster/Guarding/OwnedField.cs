@@ -22,6 +22,9 @@ internal sealed record OwnedField(string Path)
     /// <summary>Whether operators also remove the field by hand, and may want to undo that.</summary>
     public bool MayReturn { get; init; }
 
+    /// <summary>Whether only the record of managers suggests a controller, so that the user may overrule it.</summary>
+    public bool IsGuess { get; init; }
+
     public bool IsMap => Item is not null && NameOf is null;
 
     public ObjectPart In(ObjectPart content) => Path.Split('.').Aggregate(content, static (part, name) => part[name]);

@@ -41,6 +41,7 @@ internal static class OwnedFields
         (ResourceWords.Pods, new("spec.schedulingGates")),
         (ResourceWords.Pods, new("spec.ephemeralContainers")),
         (ResourceWords.Claims, new("spec.volumeName")),
+        (ResourceWords.Claims, new("spec.storageClassName")),
         (ResourceWords.Volumes, new("spec.claimRef") { MayReturn = true }),
         (Nodes, new("spec.providerID")),
         (Nodes, new("spec.podCIDR")),
@@ -81,17 +82,19 @@ internal static class OwnedFields
         [new("metadata.deletionTimestamp"), new("metadata.deletionGracePeriodSeconds"), new("metadata.managedFields")];
 
     /// <summary>Returns the fields beside the identity and the records.</summary>
-    public static IEnumerable<OwnedField> Of(string resource, ObjectPart present)
+    public static IEnumerable<OwnedField> Of(string resource, ObjectPart present, ObjectPart wanted)
     {
         var (labels, annotations) = (SetByControllers(present, "labels"), SetByControllers(present, "annotations"));
         var known = Table.Where(one => one.Resource is null || one.Resource == resource);
 
-        // Such as the replicas that an autoscaler has chosen, or the default class of a claim.
+        // Such as the replicas that an autoscaler has chosen. If nobody has ever set them, that leaves no record.
         var chosen = present["metadata"]["managedFields"].Items
             .Where(static one => Controllers.Contains(one["manager"].Text))
             .SelectMany(static one => one["fieldsV1"]["f:spec"].Members)
             .Where(static one => one.Value.Count == 0 && one.Key.StartsWith("f:", StringComparison.Ordinal))
-            .Select(static one => new OwnedField($"spec.{one.Key[2..]}"));
+            .Select(static one => one.Key[2..])
+            .Concat(HasUnsetReplicas(present) && HasUnsetReplicas(wanted) ? ["replicas"] : [])
+            .Select(static name => new OwnedField($"spec.{name}") { IsGuess = true });
         return
         [
             .. known.Select(static one => one.Field).Concat(chosen).DistinctBy(static field => field.Path),
@@ -116,6 +119,10 @@ internal static class OwnedFields
 
     private static bool StartsWithAny(string name, string[] starts) =>
         Array.Exists(starts, start => name.StartsWith(start, StringComparison.Ordinal));
+
+    private static bool HasUnsetReplicas(ObjectPart content) =>
+        content["metadata"]["managedFields"].Items.Select(static one => one["fieldsV1"]["f:spec"]).ToList() is var specs
+        && specs.Exists(static spec => spec.Exists) && !specs.Exists(static spec => spec["f:replicas"].Exists);
 
     // A user who changes a label becomes its manager. Network plugins write theirs through the status.
     private static HashSet<string> SetByControllers(ObjectPart content, string map) =>
