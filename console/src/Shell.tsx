@@ -3,13 +3,11 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useQuery } from "./api.ts";
 import { Access } from "./pages/access/Access.tsx";
 import { Clients } from "./pages/clients/Clients.tsx";
-import { Keys } from "./pages/keys/Keys.tsx";
-import { Kubernetes } from "./pages/kubernetes/Kubernetes.tsx";
 import { Live } from "./pages/live/Live.tsx";
 import { Overview } from "./pages/overview/Overview.tsx";
 import { Space } from "./pages/space/Space.tsx";
-import { TimeMachine } from "./pages/time/TimeMachine.tsx";
 import { Icon, type IconName } from "./parts/Icon.tsx";
+import { onDemand } from "./parts/onDemand.tsx";
 import { Empty, Loaded } from "./parts/Status.tsx";
 import { href, useRoute, type Route } from "./router.ts";
 import { SourceContext, type Identity, type Source } from "./source.ts";
@@ -20,6 +18,11 @@ interface Page {
   icon: IconName;
   View: ComponentType<{ query: Route["query"] }>;
 }
+
+const later = () => import("./pages/later.ts");
+const Keys = onDemand("The tree of keys", async () => (await later()).KeyBrowser);
+const Kubernetes = onDemand("The list of objects", async () => (await later()).Kubernetes);
+const TimeMachine = onDemand("The time machine", async () => (await later()).TimeMachine);
 
 const pages: Page[] = [
   { path: "", title: "Overview", icon: "pulse", View: Overview },

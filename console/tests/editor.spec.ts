@@ -62,7 +62,8 @@ test("the first page stays small, and does not load the editor", async ({ tab, s
   await tab.open(await cluster.console("--allow-write"));
   await tab.shows("1 of 1 answer");
   await tab.settles();
-  expect([...files.values()].reduce((sum, size) => sum + size)).toBeLessThanOrEqual(62_636);
+  // With the headers and the answers, this keeps the page below 71 kB.
+  expect([...files.values()].reduce((sum, size) => sum + size)).toBeLessThanOrEqual(59_000);
 
   await tab.link("Keys").click();
   await expect(tab.link("New key")).toBeVisible();
