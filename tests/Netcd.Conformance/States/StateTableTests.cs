@@ -40,7 +40,8 @@ public sealed class StateTableTests
     {
         await using var stage = await StateStage.StartAsync(state, ServerKind.Go);
 
-        await CheckAsync(stage, state, state == "failed" ? "failed to save Raft hard state" : StateTable.LineOf(state));
+        // etcd's log or its database may be the first to fail, and each has its own message.
+        await CheckAsync(stage, state, state == "failed" ? "file too large" : StateTable.LineOf(state));
     }
 
     private static async Task<SortedDictionary<string, string>> CheckAsync(StateStage stage, string state, string line)
