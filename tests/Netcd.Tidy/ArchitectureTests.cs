@@ -103,7 +103,7 @@ public sealed partial class ArchitectureTests
             // The applier's side.
             "Apply/", "Auth/AuthApplier.cs", "KeyValues/", "Loops/Applier.cs", "Loops/EffectHandler.cs",
             "Membership/ClusterState.cs", "Membership/MembershipCorrection.cs", "Membership/MembershipStore.cs",
-            "Snapshots/SnapshotInstaller.cs", "Snapshots/SnapshotRequests.cs", "Damage/RefusedEntries.cs",
+            "Snapshots/SnapshotInstaller.cs", "Snapshots/SnapshotRequests.cs",
 
             // They defragment, commit, confirm the seal, or write the storage version.
             "Defragmenting/Defragmentation.cs", "Defragmenting/MemberDefragmenter.cs", "Compaction/StoreLog.cs",
@@ -112,6 +112,9 @@ public sealed partial class ArchitectureTests
 
             // It only reads the size of the file.
             "Quota.cs",
+
+            // It only takes the log.
+            "Loops/RaftNodes.cs",
 
             // They only count keys, and evaluate comparisons.
             "KeyLimits/",

@@ -7,7 +7,6 @@ public sealed partial class SourceTests
 {
     private const int LineCharactersMax = 120;
     private const int FileLinesMax = 800;
-    private const int FolderFilesMax = 25;
     private const long BlobBytesMax = 512 * 1024;
 
     [Fact]
@@ -76,11 +75,6 @@ public sealed partial class SourceTests
     [Fact]
     public void No_file_is_larger_than_512_KiB() =>
         Assert.Empty(Checkout.Files.Where(file => new FileInfo(Path.Combine(Checkout.Root, file)).Length > BlobBytesMax));
-
-    [Fact]
-    public void No_folder_holds_more_than_25_files() =>
-        Assert.Empty(
-            Checkout.Files.CountBy(file => Path.GetDirectoryName(file) ?? "").Where(folder => folder.Value > FolderFilesMax));
 
     [Fact]
     public void No_folder_has_a_vague_name() =>

@@ -1,7 +1,7 @@
+using Netcd.Base.GoSyntax;
 using Netcd.Daemon;
 using Netcd.Daemon.Flags;
 using Netcd.Daemon.Logging;
-using Netcd.Server.Boot;
 
 namespace Netcd.Testing;
 

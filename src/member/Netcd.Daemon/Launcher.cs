@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.CommandLine.Start;
 using Netcd.Daemon.Discovery;
 using Netcd.Daemon.Flags;

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Netcd.Raft;
 
 /// <summary>Writes log lines, and builds their texts only if they are logged.</summary>
-internal sealed class RaftLogLines(IRaftLogger? logger)
+internal sealed class RaftLogLines(IMemberLog? logger)
 {
     public void Write(
         RaftLogLevel level,

@@ -44,7 +44,7 @@ public sealed class RaftNode
     /// <param name="storage">The durable log, read on this node's loop only.</param>
     /// <param name="random">Spreads election timeouts; each member needs a different seed.</param>
     /// <param name="logger">Receives log lines; may be null.</param>
-    public RaftNode(RaftOptions options, ILogStorage storage, Prng random, IRaftLogger? logger = null)
+    public RaftNode(RaftOptions options, ILogStorage storage, Prng random, IMemberLog? logger = null)
     {
         if (options.Problem() is { } problem)
         {

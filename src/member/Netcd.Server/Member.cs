@@ -15,6 +15,8 @@ using Netcd.Server.Erasing;
 using Netcd.Server.Leading;
 using Netcd.Server.Leasing;
 using Netcd.Server.Loops;
+using Netcd.Server.Membership;
+using Netcd.Server.Observing;
 using Netcd.Server.Opening;
 using Netcd.Server.Peers;
 using Netcd.Server.Proposals;
@@ -80,14 +82,12 @@ public sealed class Member : IMember, IDisposable
         var cluster = new ClusterHost(_core, _intake, store.HashKeyValuesAsync, store.ComparableHashes);
         var leaders = new LeaderLookup(cluster, options.Time, options.ElectionTimeout, options.RequestTimeout);
         _primacy = new LeasePrimacy(_core, Lessor);
-        _housekeeper = new Housekeeper(_core, boot);
+        _housekeeper = new Housekeeper(_core, boot, OnForcedSnapshotSaved);
         _logReader = new ChoreLoop("log reader", options.Runtime, lifetime.Fail, waitsForDisk: true);
         _upkeep = new MemberUpkeep(_core, _intake, cluster, _housekeeper, Parts);
         (_state, _applier) = NewApplier();
-        _housekeeper.Snapshots.Remind = _applier.RemindOfSnapshot;
-        _housekeeper.Snapshots.ForcedSaved = _upkeep.VersionsMayChange;
         var peers = new PeerPrograms(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
-        var node = boot.CreateNode(options);
+        var node = RaftNodes.Create(options, boot);
         HandOver = new HandOver(_core, node, _intake, peers);
         _transfer = new LeaderTransfer(_core, HandOver);
         _raft = NewRaftLoop(node, peers, new RaftObserver(_core, _primacy, leaders, _upkeep, _housekeeper));
@@ -98,7 +98,8 @@ public sealed class Member : IMember, IDisposable
         _strictMembers = new StrictMembers(cluster, options.PeerClient, options.ElectionTimeout, options.Time);
         Changes = new MemberChanges(_core, _intake, _upkeep.Learners, leaders, peers, () => Auth);
         FreeSpace = new FreeSpace(_core);
-        Defragmenter = new MemberDefragmenter(_core, store, Parts.Alarms.Has, new DefragmentTurns(cluster, peers));
+        var turns = new DefragmentTurns(cluster, _intake, peers);
+        Defragmenter = new MemberDefragmenter(_core, store, Parts.Alarms.Has, turns);
         Eraser = new MemberEraser(_core, store, boot.Log, _intake, _housekeeper, Defragmenter);
         var source = new DatabaseSource(_core, store);
         PeerService = new PeerService(
@@ -115,7 +116,7 @@ public sealed class Member : IMember, IDisposable
     public Exception? Failure => State.Failure;
 
     /// <inheritdoc/>
-    public MemberStateKeeper State => Parts.State;
+    public MemberStateKeeper State => _core.State;
 
     /// <inheritdoc/>
     public FreeSpace FreeSpace { get; }
@@ -130,7 +131,7 @@ public sealed class Member : IMember, IDisposable
     public MemberEraser Eraser { get; }
 
     /// <inheritdoc/>
-    public DamageKeeper Damage => Parts.Damage;
+    public DamageKeeper Damage => _core.Damage;
 
     /// <inheritdoc/>
     public ulong ClusterId => _core.ClusterId;
@@ -453,13 +454,14 @@ public sealed class Member : IMember, IDisposable
         var effects = new EffectHandler(
             _core, Store, _intake, _upkeep, _housekeeper, _storeWorker, Watchers, _primacy, _roster, _leaving,
             unreadable, watch);
-        var state = new StateMachine(_boot, installer, options.LearnersMax, watch);
-        if (options.RequestObserver is not null)
-        {
-            state.ListKeys();
-        }
-
-        return (state, new Applier(_core, Parts, state, effects, watch));
+        var reports = new ApplyReports(
+            watch.Times,
+            options.Log is null ? null : new AuthLog(options.Log),
+            options.Log is null ? null : new ClusterLog(ClusterId, Id, options.Log),
+            options.RequestObserver is null ? null : new WrittenKeys());
+        var log = (_boot.Snapshot.Metadata, _boot.Storage.LastIndex);
+        var state = new StateMachine(Parts, Id, log, _boot.AmbiguousChanges, options.LearnersMax, reports);
+        return (state, new Applier(_core, Parts, state, installer, effects, watch));
     }
 
     private RaftLoop NewRaftLoop(RaftNode node, PeerPrograms peers, RaftObserver observer)
@@ -514,20 +516,24 @@ public sealed class Member : IMember, IDisposable
 
     private void BeginReacting()
     {
+        var lastAtStart = _boot.Storage.LastIndex;
+
         // Only a scrub can tell when the damage is gone. After one that has found it, each compaction causes another.
         State.Open(new StateReactions(
             IsOnlyVoter: () => Parts.Cluster.Configuration.Voters is [var only] && only == Id,
             HasLeader: () => !Leader.IsNone,
+            Reached: () => LogIndex.Max(CommittedIndex, lastAtStart),
             DamageNoted: _storeWorker.RequestScrub,
             QuarantineBegun: OnQuarantineBegun,
             Failed: OnFailed));
-        var lastAtStart = _boot.Storage.LastIndex;
-        Damage.DateBy(() => CommittedIndex > lastAtStart ? CommittedIndex : lastAtStart);
+        Damage.DateRecords();
         if (Damage.Mark is { Database: not null, IsQuarantined: false })
         {
             _storeWorker.RequestScrub();
         }
     }
+
+    private void OnForcedSnapshotSaved() => _upkeep.VersionsMayChange();
 
     // Raft goes on until the lead is handed over. The loops that write to the database end.
     private void OnQuarantineBegun(CorruptionException damage)

@@ -102,9 +102,6 @@ internal static class MemberLimits
     /// <summary>Ticks between checks of cluster and storage version: 4 s at the usual tick.</summary>
     internal const ulong VersionRoundTicks = 40;
 
-    /// <summary>How often compactions may overtake a read-only transaction before it is refused.</summary>
-    internal const int ReadAttemptsMax = 16;
-
     /// <summary>Ticks between purges: 30 s at the usual tick.</summary>
     internal static ulong PurgeRoundTicks => (ulong)Knob.Of(300, least: 3);
 
@@ -189,12 +186,4 @@ internal static class MemberLimits
 
     /// <summary>How long after its start a member checks whether the others are connected.</summary>
     internal static readonly TimeSpan TickAdvanceWait = TimeSpan.FromSeconds(5);
-
-    /// <summary>
-    /// Maximum number of simple tokens, which take about 20 MiB. etcd has no limit, but because of bcrypt it
-    /// cannot issue more than some tens of thousands in the five minutes for which an unused token is valid.
-    /// </summary>
-    internal const int SimpleTokensMax = 256 * 1024;
-
-    internal static readonly TimeSpan RequestTimeoutBase = TimeSpan.FromSeconds(5);
 }

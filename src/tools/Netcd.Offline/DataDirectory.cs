@@ -21,7 +21,7 @@ internal sealed class DataDirectory(string directory, string? walDirectory = nul
     /// <summary>Finds the snapshot from which a member would read its log, and warns of files that it skips.</summary>
     internal StartingPoint FindStart(OfflineTools tools) => StartingPoint.Find(
         tools.Disk, Wal, Database, new SnapshotDirectory(tools.Disk, Snapshots), problem => tools.Warn(
-            "failed to read a snap file", new KeyValuePair<string, object?>("error", problem)));
+            "failed to read a snap file", ("error", problem)));
 
     /// <summary>Throws if a directory is missing, with the message of Go's open.</summary>
     /// <exception cref="OfflineException">The path does not exist, or is not a directory.</exception>

@@ -1,6 +1,5 @@
+using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Raft;
-using Netcd.Server;
 
 namespace Netcd.Offline;
 
@@ -30,12 +29,12 @@ public sealed record OfflineTools(IDisk Disk)
     /// <summary>Whether messages have the wording of etcd 3.6.</summary>
     public bool HasNewMessages { get; init; }
 
-    internal void Info(string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
+    internal void Info(string message, params ReadOnlySpan<(string Key, object? Value)> fields) =>
         Log?.Log(RaftLogLevel.Information, message, fields);
 
-    internal void Warn(string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
+    internal void Warn(string message, params ReadOnlySpan<(string Key, object? Value)> fields) =>
         Log?.Log(RaftLogLevel.Warning, message, fields);
 
-    internal void Error(string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
+    internal void Error(string message, params ReadOnlySpan<(string Key, object? Value)> fields) =>
         Log?.Log(RaftLogLevel.Error, message, fields);
 }

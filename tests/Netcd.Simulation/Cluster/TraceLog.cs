@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Netcd.Raft;
-using Netcd.Server;
+using Netcd.Base;
 using Netcd.Server.Membership;
 
 namespace Netcd.Simulation.Cluster;
@@ -17,7 +16,7 @@ internal sealed class TraceLog(World world) : IMemberLog, ILogger
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields)
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields)
     {
         world.Trace.Note($"log: {message}{string.Concat(fields.ToArray().Select(static field => $" {field.Key}={TextOf(field.Value)}"))}");
 

@@ -8,11 +8,13 @@ namespace Netcd.Api.Calls;
 internal static class StructuredLog
 {
     public static void Write(
-        ILogger logger, LogLevel level, string message, params IReadOnlyList<KeyValuePair<string, object?>> fields)
+        ILogger logger, LogLevel level, string message, params IReadOnlyList<(string Key, object? Value)> fields)
     {
         if (logger.IsEnabled(level))
         {
-            KeyValuePair<string, object?>[] state = [.. fields, new("{OriginalFormat}", message)];
+            KeyValuePair<string, object?> format = new("{OriginalFormat}", message);
+            KeyValuePair<string, object?>[] state =
+                [.. fields.Select(static one => KeyValuePair.Create(one.Key, one.Value)), format];
             logger.Log(
                 level, default, state, null,
                 static (fields, _) => fields[^1].Value as string ?? "");

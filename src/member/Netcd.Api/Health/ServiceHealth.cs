@@ -25,9 +25,9 @@ internal sealed class ServiceHealth(bool stopsOnDefragment, ILogger logger)
                 logger,
                 LogLevel.Warning,
                 "grpc service status changed",
-                new("service", ""),
-                new("status", "NOT_SERVING"),
-                new("reason", "defrag is active"));
+                ("service", ""),
+                ("status", "NOT_SERVING"),
+                ("reason", "defrag is active"));
             Set(isServing: false);
         }
     }
@@ -35,11 +35,7 @@ internal sealed class ServiceHealth(bool stopsOnDefragment, ILogger logger)
     public void DefragmentFinished()
     {
         StructuredLog.Write(
-            logger,
-            LogLevel.Information,
-            "grpc service status changed",
-            new("service", ""),
-            new("status", "SERVING"));
+            logger, LogLevel.Information, "grpc service status changed", ("service", ""), ("status", "SERVING"));
         Set(isServing: true);
     }
 

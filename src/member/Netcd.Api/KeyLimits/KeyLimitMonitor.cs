@@ -107,7 +107,7 @@ internal sealed class KeyLimitMonitor : IDisposable
         catch (Exception problem) when (problem is not OperationCanceledException)
         {
             StructuredLog.Write(
-                _logger, LogLevel.Error, "cannot count the keys under limited prefixes", [new("error", problem)]);
+                _logger, LogLevel.Error, "cannot count the keys under limited prefixes", [("error", problem)]);
         }
 
         _timer.Change(SurveyInterval + (PauseFactor * took), Timeout.InfiniteTimeSpan);
@@ -126,8 +126,8 @@ internal sealed class KeyLimitMonitor : IDisposable
             {
                 var effect = full.Rule.Action == KeyLimitAction.Warn ? "the rule only warns" : "new keys are refused";
                 StructuredLog.Write(
-                    _logger, LogLevel.Warning, $"a prefix has reached its key limit; {effect}", new("prefix", prefix),
-                    new("keys", full.Keys), new("limit", full.Rule.KeysMax), new("rule", full.Rule.Pattern.Text));
+                    _logger, LogLevel.Warning, $"a prefix has reached its key limit; {effect}", ("prefix", prefix),
+                    ("keys", full.Keys), ("limit", full.Rule.KeysMax), ("rule", full.Rule.Pattern.Text));
                 last = began;
             }
 

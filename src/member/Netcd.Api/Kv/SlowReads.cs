@@ -123,17 +123,17 @@ internal sealed class SlowReads(IMember member, TimeSpan tooLong, TimeProvider t
         }
 
         member.Metrics.SlowApplies.Increment();
-        List<KeyValuePair<string, object?>> fields =
+        List<(string Key, object? Value)> fields =
         [
-            new("took", took),
-            new("expected-duration", tooLong),
-            new("prefix", prefix),
-            new("request", request),
-            new("response", response),
+            ("took", took),
+            ("expected-duration", tooLong),
+            ("prefix", prefix),
+            ("request", request),
+            ("response", response),
         ];
         if (error is not null)
         {
-            fields.Add(new("error", error));
+            fields.Add(("error", error));
         }
 
         StructuredLog.Write(logger, LogLevel.Warning, "apply request took too long", fields);

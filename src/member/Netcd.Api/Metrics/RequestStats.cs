@@ -25,15 +25,15 @@ internal static class RequestStats
             logger,
             level,
             "request stats",
-            new("start time", time.GetUtcNow() - end.Took),
-            new("time spent", end.Took),
-            new("remote", end.Peer.RemoteEndPoint?.ToString() ?? "No remote client info."),
-            new("response type", end.Method.Path),
-            new("request count", requestCount),
-            new("request size", requestSize),
-            new("response count", responseCount),
-            new("response size", responseSize),
-            new("request content", content));
+            ("start time", time.GetUtcNow() - end.Took),
+            ("time spent", end.Took),
+            ("remote", end.Peer.RemoteEndPoint?.ToString() ?? "No remote client info."),
+            ("response type", end.Method.Path),
+            ("request count", requestCount),
+            ("request size", requestSize),
+            ("response count", responseCount),
+            ("response size", responseSize),
+            ("request content", content));
     }
 
     // At the debug level, malformed requests are logged too.

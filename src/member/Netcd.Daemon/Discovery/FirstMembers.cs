@@ -1,5 +1,6 @@
 using System.Net;
 using Netcd.Server;
+using Netcd.Server.Boot;
 
 namespace Netcd.Daemon.Discovery;
 

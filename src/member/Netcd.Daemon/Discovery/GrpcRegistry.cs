@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.Client;
 using Netcd.Grpc.Client;
 using Netcd.Grpc.Dialing;

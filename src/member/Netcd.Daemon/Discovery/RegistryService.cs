@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Server;
+using Netcd.Server.Boot;
 
 namespace Netcd.Daemon.Discovery;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Client;
+using Netcd.Server.Boot;
 
 namespace Netcd.Daemon.Discovery;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.Server;
+using Netcd.Server.Boot;
 
 namespace Netcd.Daemon.Discovery;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.Disk;
 using Netcd.Yaml;
 

@@ -1,5 +1,4 @@
 using Netcd.Api;
-using Netcd.Base.GoSyntax;
 
 namespace Netcd.Daemon.Flags;
 

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Daemon.Flags;

@@ -1,4 +1,3 @@
-using Netcd.Base.GoSyntax;
 using Netcd.Daemon.Serving;
 using Netcd.Disk;
 

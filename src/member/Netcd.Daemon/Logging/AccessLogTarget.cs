@@ -1,6 +1,5 @@
 using Microsoft.Win32.SafeHandles;
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.Disk;
 
 namespace Netcd.Daemon.Logging;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.Disk;
 
 namespace Netcd.Daemon.Logging;

@@ -5,7 +5,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Netcd.Base.GoSyntax;
 
 namespace Netcd.Daemon.Logging;
 

@@ -1,6 +1,5 @@
 using Netcd.Api;
 using Netcd.Api.Auth.Tokens;
-using Netcd.Base.GoSyntax;
 using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Daemon.Serving;

@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.Server.Boot;
 using Netcd.Wal;
 
 namespace Netcd.Daemon.Serving;

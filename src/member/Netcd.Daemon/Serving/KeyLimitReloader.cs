@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.Disk;
 using Netcd.Server.KeyLimits;
 

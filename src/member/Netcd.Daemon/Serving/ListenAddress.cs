@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Netcd.Base.GoSyntax;
 using Netcd.Disk;
 using Netcd.Grpc.Server;
 

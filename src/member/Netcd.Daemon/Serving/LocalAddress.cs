@@ -1,5 +1,4 @@
 using System.Net;
-using Netcd.Base.GoSyntax;
 
 namespace Netcd.Daemon.Serving;
 

@@ -1,6 +1,5 @@
+using Netcd.Base;
 using Netcd.Daemon.Logging;
-using Netcd.Raft;
-using Netcd.Server;
 
 namespace Netcd.Daemon.Serving;
 
@@ -9,12 +8,12 @@ internal sealed class MemberLog(ZapLoggerProvider provider) : IMemberLog
 {
     public bool IsEnabled(RaftLogLevel level) => LevelOf(level) >= provider.Level;
 
-    public void Log(
-        RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields)
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields)
     {
         if (IsEnabled(level))
         {
-            provider.Write(LevelOf(level), "server/member", message, fields.ToArray(), null);
+            var pairs = Array.ConvertAll(fields.ToArray(), static one => KeyValuePair.Create(one.Key, one.Value));
+            provider.Write(LevelOf(level), "server/member", message, pairs, null);
         }
     }
 

@@ -1,10 +1,10 @@
 using System.Globalization;
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.Bbolt;
 using Netcd.Daemon.Discovery;
 using Netcd.Disk;
 using Netcd.Server;
+using Netcd.Server.Boot;
 using Netcd.Server.Compaction;
 using Netcd.Server.Corruption;
 using Netcd.Server.Observing;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Netcd.Base.GoSyntax;
 using Netcd.Tls;
 
 namespace Netcd.Daemon.Serving;

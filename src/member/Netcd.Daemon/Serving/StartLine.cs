@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
-using Netcd.Base.GoSyntax;
 using Netcd.Daemon.Logging;
 using Netcd.Server.Compaction;
 

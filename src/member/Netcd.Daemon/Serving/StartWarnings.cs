@@ -1,5 +1,3 @@
-using Netcd.Base.GoSyntax;
-
 namespace Netcd.Daemon.Serving;
 
 /// <summary>

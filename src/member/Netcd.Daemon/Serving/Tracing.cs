@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Netcd.Api.Metrics;
-using Netcd.Base.GoSyntax;
 using Netcd.Grpc.Dialing;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;

@@ -2,14 +2,12 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Server.Auth;
-using Netcd.Server.Damage;
 using Netcd.Server.KeyValues;
-using Netcd.Server.Loops;
 using Netcd.Server.Membership;
-using Netcd.Server.Observing;
 using Netcd.Server.Requests;
 using Netcd.Server.Shared;
 using Netcd.Server.Versions;
+using Netcd.Store.Checksums;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 
@@ -22,6 +20,8 @@ namespace Netcd.Server.Apply;
 /// </summary>
 internal sealed class EntryApplier
 {
+    private const string EntryPlace = "log entry";
+
     private readonly MvccStore _store;
     private readonly Lessor _lessor;
     private readonly ClusterState _cluster;
@@ -33,16 +33,17 @@ internal sealed class EntryApplier
     private readonly ClusterLog? _log;
     private readonly EntryEffects _effects = new();
     private readonly BodyWriter _answer;
-    private readonly RefusedEntries _refused;
+    private readonly IKnownDamage _damage;
+    private readonly LogIndex _lastAtStart;
     private readonly bool _lacksDatabase;
 
     /// <param name="parts">The state.</param>
-    /// <param name="watch">Gets times and log lines; null for none.</param>
+    /// <param name="reports">Gets times and log lines; null for none.</param>
     /// <param name="lastAtStart">The entries up to this one may have been applied before.</param>
-    internal EntryApplier(MemberParts parts, SlowApplyMonitor? watch, LogIndex lastAtStart)
+    internal EntryApplier(MemberParts parts, ApplyReports? reports, LogIndex lastAtStart)
     {
-        _refused = new RefusedEntries(parts, lastAtStart);
-        _lacksDatabase = parts.State.LacksDatabase;
+        (_damage, _lastAtStart) = (parts.Damage, lastAtStart);
+        _lacksDatabase = parts.Damage.LacksDatabase;
         _answer = _effects.Body;
         _store = parts.Store;
         _lessor = parts.Lessor;
@@ -50,13 +51,15 @@ internal sealed class EntryApplier
         _alarms = parts.Alarms;
         _checks = parts.Checks;
         _quota = parts.Quota;
-        _keyValues = new KeyValueApplier(_store, _lessor) { Times = watch?.Times };
-        _authRequests = new AuthApplier(parts.Auth, parts.Tokens, watch?.AuthLog);
-        _log = watch?.ClusterLog;
+        _effects.Keys = reports?.Keys;
+        _keyValues = new KeyValueApplier(_store, _lessor) { Times = reports?.Steps, Written = reports?.Keys };
+        _authRequests = new AuthApplier(parts.Auth, parts.Tokens, reports?.AuthLog);
+        _log = reports?.ClusterLog;
     }
 
-    /// <summary>From now on, the effects list the keys.</summary>
-    internal void ListKeys() => _keyValues.Written = _effects.Keys = new WrittenKeys();
+    /// <summary>Whether an entry itself is at fault. All members find that alike, so no disk is to blame.</summary>
+    internal static bool IsMalformedEntry(CorruptionException problem) =>
+        problem.Place.StartsWith(EntryPlace, StringComparison.Ordinal);
 
     internal EntryEffects Apply(in Entry entry)
     {
@@ -148,7 +151,7 @@ internal sealed class EntryApplier
         }
         catch (ProtoException malformed)
         {
-            throw new CorruptionException($"{DamageKeeper.EntryPlace} {entry.Index}", malformed.Message, malformed);
+            throw new CorruptionException($"{EntryPlace} {entry.Index}", malformed.Message, malformed);
         }
 
         if (request.TryReadAttributes(out var member))
@@ -271,7 +274,7 @@ internal sealed class EntryApplier
         var (before, revision, refusal) = (_store.CurrentRevision, 0L, Refusal.Damaged);
         try
         {
-            refusal = _refused.Has(index) ? refusal : request.Kind switch
+            refusal = _damage.IsRefused(index) ? refusal : request.Kind switch
             {
                 InternalRequestKind.Put => _keyValues.Put(PutRequestView.Parse(request.Message), _answer, out revision),
                 InternalRequestKind.Txn => _keyValues.Txn(TxnRequestView.Parse(request.Message), _answer, out revision),
@@ -285,7 +288,7 @@ internal sealed class EntryApplier
                 throw;
             }
 
-            _refused.Add(index, damage);
+            RefuseForDamage(index, damage);
         }
 
         if (refusal == Refusal.Damaged)
@@ -299,6 +302,20 @@ internal sealed class EntryApplier
         }
 
         Answer(request.Id, refusal, revision);
+    }
+
+    // The entry's outcome depends on a damaged record. A replay must have the same result, so the refusal is stored
+    // first. The member cannot go on if the entry may have been acknowledged before the start, or if a learner would
+    // carry it out.
+    private void RefuseForDamage(LogIndex index, CorruptionException damage)
+    {
+        var wasKnown = damage is DamagedRecordException found && _damage.WasKnownBefore(index, found.Record);
+        if ((index <= _lastAtStart && !wasKnown) || _cluster.Members.Count > 1)
+        {
+            throw new CorruptionException(damage.Place, $"{damage.Problem}, and entry {index} depends on it", damage);
+        }
+
+        _damage.Refuse(index, _store.Backend.CommittedIndex);
     }
 
     private void ApplyCompaction(in InternalRequestView request)

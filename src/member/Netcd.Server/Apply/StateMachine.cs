@@ -2,14 +2,11 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
 using Netcd.Raft.ConfChanges;
-using Netcd.Server.Boot;
-using Netcd.Server.Loops;
 using Netcd.Server.Membership;
 using Netcd.Server.Shared;
 using Netcd.Server.Snapshots;
 using Netcd.Server.Versions;
 using Netcd.Server.Waiting;
-using Netcd.Store.Storage;
 
 namespace Netcd.Server.Apply;
 
@@ -21,7 +18,6 @@ internal sealed class StateMachine
 {
     private readonly MemberParts _parts;
     private readonly EntryApplier _entries;
-    private readonly SnapshotInstaller _installer;
     private readonly IReadOnlySet<LogIndex> _ambiguousChanges;
     private readonly ClusterLog? _log;
     private readonly int _learnersMax;
@@ -34,21 +30,26 @@ internal sealed class StateMachine
     // members are not. Until the snapshot is installed, no other one can be created from this mixed state.
     private bool _isOvertaken;
 
-    internal StateMachine(BootResult boot, SnapshotInstaller installer, int learnersMax, SlowApplyMonitor watch)
+    /// <param name="parts">The state.</param>
+    /// <param name="self">This member.</param>
+    /// <param name="log">The snapshot at which its log begins, and the last entry at the start.</param>
+    /// <param name="ambiguousChanges">The stored changes that are <see cref="MembershipView.IsAmbiguous"/>.</param>
+    /// <param name="learnersMax">--max-learners.</param>
+    /// <param name="reports">Gets times and log lines.</param>
+    internal StateMachine(
+        MemberParts parts,
+        MemberId self,
+        (SnapshotMetadata Start, LogIndex Last) log,
+        IReadOnlySet<LogIndex> ambiguousChanges,
+        int learnersMax,
+        ApplyReports reports)
     {
-        _parts = boot.Parts;
-        _entries = new EntryApplier(_parts, watch, boot.Storage.LastIndex);
-        _installer = installer;
-        _ambiguousChanges = boot.AmbiguousChanges;
-        _log = watch.ClusterLog;
-        _learnersMax = learnersMax;
-        _self = boot.MemberId;
-        Reach(boot.Snapshot.Metadata);
+        (_parts, _self, _ambiguousChanges, _learnersMax) = (parts, self, ambiguousChanges, learnersMax);
+        _entries = new EntryApplier(parts, reports, log.Last);
+        _log = reports.ClusterLog;
+        Reach(log.Start);
         Invariant.Check(_parts.Cluster.Includes(Applied), $"the members are older than snapshot {Applied}");
     }
-
-    /// <inheritdoc cref="EntryApplier.ListKeys"/>
-    internal void ListKeys() => _entries.ListKeys();
 
     /// <summary>The last applied entry. While the log is replayed after a start, the backend is ahead of it.</summary>
     internal LogIndex Applied { get; private set; }
@@ -126,22 +127,19 @@ internal sealed class StateMachine
         return request;
     }
 
-    /// <inheritdoc cref="SnapshotInstaller.Swap"/>
+    /// <summary>Call it before a leader's snapshot replaces the content of the parts.</summary>
     internal void BeginInstall(Snapshot snapshot)
     {
         var index = snapshot.Metadata.Index;
         Invariant.Check(index > Applied && Change is null, $"snapshot {index} after applied {Applied}");
-        _installer.Swap(snapshot);
     }
 
-    /// <inheritdoc cref="SnapshotInstaller.Restore"/>
-    internal Backend FinishInstall(Snapshot snapshot)
+    /// <summary>Call it after that.</summary>
+    internal void FinishInstall(Snapshot snapshot)
     {
-        var old = _installer.Restore(snapshot);
         Reach(snapshot.Metadata);
         Invariant.Check(IsWhole, $"the database is at {_parts.Backend.ConsistentIndex} after snapshot {Applied}");
         Invariant.Check(_parts.Cluster.Includes(Applied) && !_parts.Cluster.Includes(Applied.Next));
-        return old;
     }
 
     /// <summary>Describes the present state, which must be <see cref="IsWhole"/>.</summary>

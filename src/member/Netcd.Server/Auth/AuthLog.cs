@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Raft;
+using Netcd.Base;
 using Netcd.Server.Requests;
 using Netcd.Store.Auth;
 
@@ -43,17 +43,17 @@ internal sealed class AuthLog(IMemberLog log)
         switch (kind)
         {
             case InternalRequestKind.AuthUserDelete:
-                Write(RaftLogLevel.Error, "cannot delete 'root' user", Field("user-name", Text(request.Name)));
+                Write(RaftLogLevel.Error, "cannot delete 'root' user", ("user-name", Text(request.Name)));
                 break;
             case InternalRequestKind.AuthUserRevokeRole:
                 Write(
                     RaftLogLevel.Error,
                     "'root' user cannot revoke 'root' role",
-                    Field("user-name", Text(request.Name)),
-                    Field("role-name", Text(request.Second)));
+                    ("user-name", Text(request.Name)),
+                    ("role-name", Text(request.Second)));
                 break;
             case InternalRequestKind.AuthRoleDelete:
-                Write(RaftLogLevel.Error, "cannot delete 'root' role", Field("role-name", Text(request.Name)));
+                Write(RaftLogLevel.Error, "cannot delete 'root' role", ("role-name", Text(request.Name)));
                 break;
             default:
                 break;
@@ -77,7 +77,7 @@ internal sealed class AuthLog(IMemberLog log)
     private void UserChanged(
         InternalRequestKind kind, in AuthRequestView request, AuthState before, AuthState after)
     {
-        var name = Field("user-name", Text(request.Name));
+        var name = ("user-name", Text(request.Name));
         var old = Roles(before, request.Name);
         switch (kind)
         {
@@ -85,33 +85,33 @@ internal sealed class AuthLog(IMemberLog log)
                 Write("added a user", name);
                 break;
             case InternalRequestKind.AuthUserDelete:
-                Write("deleted a user", name, Field("user-roles", old));
+                Write("deleted a user", name, ("user-roles", old));
                 break;
             case InternalRequestKind.AuthUserChangePassword:
-                Write("changed a password of a user", name, Field("user-roles", old));
+                Write("changed a password of a user", name, ("user-roles", old));
                 break;
             case InternalRequestKind.AuthUserGrantRole when ReferenceEquals(before, after):
                 Write(
                     RaftLogLevel.Warning,
                     "ignored grant role request to a user",
                     name,
-                    Field("user-roles", old),
-                    Field("duplicate-role-name", Text(request.Second)));
+                    ("user-roles", old),
+                    ("duplicate-role-name", Text(request.Second)));
                 break;
             case InternalRequestKind.AuthUserGrantRole:
                 Write(
                     "granted a role to a user",
                     name,
-                    Field("user-roles", Roles(after, request.Name)),
-                    Field("added-role-name", Text(request.Second)));
+                    ("user-roles", Roles(after, request.Name)),
+                    ("added-role-name", Text(request.Second)));
                 break;
             case InternalRequestKind.AuthUserRevokeRole:
                 Write(
                     "revoked a role from a user",
                     name,
-                    Field("old-user-roles", old),
-                    Field("new-user-roles", Roles(after, request.Name)),
-                    Field("revoked-role-name", Text(request.Second)));
+                    ("old-user-roles", old),
+                    ("new-user-roles", Roles(after, request.Name)),
+                    ("revoked-role-name", Text(request.Second)));
                 break;
             default:
                 break;
@@ -124,27 +124,27 @@ internal sealed class AuthLog(IMemberLog log)
         switch (kind)
         {
             case InternalRequestKind.AuthRoleAdd:
-                Write("created a role", Field("role-name", name));
+                Write("created a role", ("role-name", name));
                 break;
             case InternalRequestKind.AuthRoleDelete:
-                Write("deleted a role", Field("role-name", name));
+                Write("deleted a role", ("role-name", name));
                 break;
             case InternalRequestKind.AuthRoleGrantPermission:
                 var permission = AuthRecord.DecodePermission(request.Second);
                 var type = (int)permission.Type;
                 Write(
                     "granted/updated a permission to a user",
-                    Field("user-name", name),
-                    Field("permission-name", (uint)type < PermissionNames.Length ? PermissionNames[type] : ""),
-                    Field("key", Text(permission.Key)),
-                    Field("range-end", Text(permission.RangeEnd)));
+                    ("user-name", name),
+                    ("permission-name", (uint)type < PermissionNames.Length ? PermissionNames[type] : ""),
+                    ("key", Text(permission.Key)),
+                    ("range-end", Text(permission.RangeEnd)));
                 break;
             case InternalRequestKind.AuthRoleRevokePermission:
                 Write(
                     "revoked a permission on range",
-                    Field("role-name", name),
-                    Field("key", Text(request.Second)),
-                    Field("range-end", Text(request.Third)));
+                    ("role-name", name),
+                    ("key", Text(request.Second)),
+                    ("range-end", Text(request.Third)));
                 break;
             default:
                 break;
@@ -154,14 +154,12 @@ internal sealed class AuthLog(IMemberLog log)
     private static string[] Roles(AuthState state, ReadOnlySpan<byte> user) =>
         [.. state.FindUser(user)?.Roles.Select(role => Text(role)) ?? []];
 
-    private static KeyValuePair<string, object?> Field(string name, object value) => new(name, value);
-
     private static string Text(ReadOnlySpan<byte> name) => Encoding.UTF8.GetString(name);
 
-    private void Write(string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
+    private void Write(string message, params ReadOnlySpan<(string Key, object? Value)> fields) =>
         log.Log(RaftLogLevel.Information, message, fields);
 
     private void Write(
-        RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
+        RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields) =>
         log.Log(level, message, fields);
 }

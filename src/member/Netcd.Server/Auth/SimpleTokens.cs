@@ -20,8 +20,12 @@ namespace Netcd.Server.Auth;
 /// <param name="lifetime">--auth-token-ttl.</param>
 /// <param name="time">The clock for expiry.</param>
 /// <param name="tokensMax">How many are kept.</param>
-public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time, int tokensMax = MemberLimits.SimpleTokensMax)
+public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time, int tokensMax = SimpleTokens.CountMax)
 {
+    // About 20 MiB. etcd has no limit, but because of bcrypt it cannot issue more than some tens of thousands in the
+    // five minutes for which an unused token is valid.
+    private const int CountMax = 256 * 1024;
+
     private const int SecretBytes = 16;
 
     // A login removes invalid tokens until it has met this many valid ones, so about a fifth of all are invalid.

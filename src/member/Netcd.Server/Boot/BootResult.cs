@@ -3,6 +3,7 @@ using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Elections;
 using Netcd.Raft.Log;
+using Netcd.Server.Damage;
 using Netcd.Server.Shared;
 using Netcd.Wal;
 
@@ -16,6 +17,7 @@ namespace Netcd.Server.Boot;
 /// <param name="Storage">The log's entries after the snapshot, for raft.</param>
 /// <param name="Snapshot">The snapshot where the log begins; empty if the log begins at its first entry.</param>
 /// <param name="Parts">The state machine; owned by the member.</param>
+/// <param name="Damage">Knows of damage to these files.</param>
 /// <param name="Lifetime">Receives the failures of the backend.</param>
 internal sealed record BootResult(
     DataLayout Layout,
@@ -25,6 +27,7 @@ internal sealed record BootResult(
     MemoryLogStorage Storage,
     Snapshot Snapshot,
     MemberParts Parts,
+    DamageKeeper Damage,
     MemberLifetime Lifetime)
 {
     /// <summary>Whether etcd needs a new snapshot: the present one has no file, or the wrong voters.</summary>
@@ -50,26 +53,4 @@ internal sealed record BootResult(
     /// joined cluster, or the stored ones. Later changes in the log take precedence.
     /// </summary>
     public IReadOnlyList<ClusterMember> Peers { get; init; } = [];
-
-    /// <summary>Creates the raft node that uses the log.</summary>
-    public RaftNode CreateNode(MemberOptions options)
-    {
-        var seed = options.Seed ?? MemberId.Value ^ (ulong)options.Time.GetUtcNow().UtcTicks;
-        return new RaftNode(
-            new RaftOptions
-            {
-                Id = MemberId,
-                ElectionTicks = options.ElectionTicks,
-                PreVote = options.PreVote,
-                CampaignsLast = options.LeaderPriority < 0 || Parts.State.LacksDatabase,
-                Applied = Snapshot.Metadata.Index,
-                LostEntries = LostEntries,
-                MessageSizeBytesMax = MemberLimits.AppendBytesMax,
-                InflightMessagesMax = MemberLimits.InflightMessagesMax,
-                InflightBytesMax = Math.Max(MemberLimits.InflightBytesMax, MemberLimits.AppendBytesMax),
-            },
-            Storage,
-            new Prng(seed),
-            options.Log is { } log ? new RaftLoggerAdapter(log) : null);
-    }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Server.Peers;
 using Netcd.Server.Versions;
 
@@ -36,7 +35,7 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
             }
             else if (!isSilent)
             {
-                Warn("failed to get cluster response", "address", urls[i] + "/members");
+                log?.Log(RaftLogLevel.Warning, "failed to get cluster response", ("address", urls[i] + "/members"));
             }
         }
 
@@ -67,7 +66,7 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
             var id = others[i].Id.ToString();
             if (versions[i] is not { } version)
             {
-                Warn("failed to get version", "remote-member-id", id);
+                log?.Log(RaftLogLevel.Warning, "failed to get version", ("remote-member-id", id));
             }
             else if (!TryParse(version.Cluster, out var parsed))
             {
@@ -134,7 +133,10 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
                 }
             }
 
-            Warn("failed to get downgrade enabled status", "remote-member-id", member.Id.ToString());
+            log?.Log(
+                RaftLogLevel.Warning,
+                "failed to get downgrade enabled status",
+                ("remote-member-id", member.Id.ToString()));
         }
 
         return false;
@@ -174,13 +176,6 @@ internal sealed class ClusterInquiry(IPeerClient client, TimeProvider time, IMem
         }
     }
 
-    private void Warn(string message, string field, string value) =>
-        log?.Log(RaftLogLevel.Warning, message, new KeyValuePair<string, object?>(field, value));
-
     private void WarnOfVersion(string message, string id, string version) =>
-        log?.Log(
-            RaftLogLevel.Warning,
-            message,
-            new KeyValuePair<string, object?>("remote-member-id", id),
-            new KeyValuePair<string, object?>("remote-member-cluster-version", version));
+        log?.Log(RaftLogLevel.Warning, message, ("remote-member-id", id), ("remote-member-cluster-version", version));
 }

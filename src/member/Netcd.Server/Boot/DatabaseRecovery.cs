@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
 using Netcd.Disk;
-using Netcd.Raft;
 using Netcd.Server.Damage;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
@@ -16,7 +15,7 @@ namespace Netcd.Server.Boot;
 /// <c>.snap.db</c>. Source: RecoverSnapshotBackend of etcd's server/storage/backend.go.
 /// </summary>
 internal sealed class DatabaseRecovery(
-    MemberOptions options, DataLayout layout, DamageKeeper damage, Action<Exception> onFatal)
+    DirectoryOptions options, DataLayout layout, DamageKeeper damage, Action<Exception> onFatal)
 {
     /// <summary>Reads the database that <see cref="Open(SnapshotDirectory, Snapshot)"/> is going to open.</summary>
     /// <exception cref="MemberStartException">The database is older than the snapshot, or missing.</exception>
@@ -77,8 +76,8 @@ internal sealed class DatabaseRecovery(
         options.Log?.Log(
             RaftLogLevel.Information,
             "Recovering from snapshot backend",
-            new KeyValuePair<string, object?>("path", received),
-            new KeyValuePair<string, object?>("snapshot-index", snapshot.Metadata.Index.Value));
+            ("path", received),
+            ("snapshot-index", snapshot.Metadata.Index.Value));
         options.Disk.Rename(received, layout.Database);
         options.Disk.SyncDirectory(layout.Snapshots);
     }

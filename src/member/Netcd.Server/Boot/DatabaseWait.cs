@@ -1,5 +1,5 @@
+using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Raft;
 
 namespace Netcd.Server.Boot;
 
@@ -27,8 +27,8 @@ public static class DatabaseWait
                 options.Log?.Log(
                     RaftLogLevel.Information,
                     "db file is flocked by another process, or taking too long",
-                    new KeyValuePair<string, object?>("path", path),
-                    new KeyValuePair<string, object?>("took", waited));
+                    ("path", path),
+                    ("took", waited));
             }
 
             await Task.Delay(RetryInterval, options.Time, cancellation);

@@ -1,5 +1,5 @@
 using System.Net;
-using Netcd.Raft;
+using Netcd.Base;
 using Netcd.Server.Opening;
 using Netcd.Server.Peers;
 using Netcd.Wal;
@@ -44,10 +44,10 @@ public sealed class FormationPlanner
         {
             if (_discovery is not null)
             {
-                Log(
+                _options.Log?.Log(
                     RaftLogLevel.Warning,
                     "discovery token is ignored since cluster already initialized; valid logs are found",
-                    new KeyValuePair<string, object?>("wal-dir", layout.Wal));
+                    ("wal-dir", layout.Wal));
             }
 
             if (_inquiry is not null)
@@ -196,7 +196,4 @@ public sealed class FormationPlanner
             $"error validating peerURLs {{ClusterID:{existing.ClusterId:x} Members:[{string.Join(' ', members)}] "
             + $"RemovedMemberIDs:[]}}: {problem}");
     }
-
-    private void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
-        _options.Log?.Log(level, message, fields);
 }

@@ -4,7 +4,7 @@ namespace Netcd.Server.Boot;
 /// Compares the initial cluster with this member's own flags; the error messages are etcd's. Source: VerifyBootstrap
 /// and VerifyJoinExisting of etcd's server/config/config.go.
 /// </summary>
-internal sealed class InitialClusterCheck(MemberOptions options, PeerUrlComparer comparer)
+internal sealed class InitialClusterCheck(DirectoryOptions options, PeerUrlComparer comparer)
 {
     private static readonly TimeSpan ResolveLimit = TimeSpan.FromSeconds(30);
 

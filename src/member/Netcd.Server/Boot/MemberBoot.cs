@@ -19,7 +19,7 @@ namespace Netcd.Server.Boot;
 /// </summary>
 internal sealed class MemberBoot
 {
-    private readonly MemberOptions _options;
+    private readonly DirectoryOptions _options;
     private readonly DataLayout _layout;
     private readonly StartReport _report;
     private readonly MemberStateKeeper _state = new();
@@ -27,7 +27,7 @@ internal sealed class MemberBoot
     private readonly MemberLifetime _lifetime;
     private readonly DatabaseRecovery _database;
 
-    internal MemberBoot(MemberOptions options)
+    internal MemberBoot(DirectoryOptions options)
     {
         _options = options;
         _layout = new DataLayout(options.DataDirectory, options.WalDirectory);
@@ -83,6 +83,7 @@ internal sealed class MemberBoot
                 RestartPlan.NewStorage(Snapshot.Empty, state, entries),
                 Snapshot.Empty,
                 parts,
+                _damage,
                 _lifetime)
             {
                 Peers = formation.Members,
@@ -97,7 +98,7 @@ internal sealed class MemberBoot
         }
     }
 
-    private MemberOptions WithCheckpoints(WalMetadata metadata)
+    private DirectoryOptions WithCheckpoints(WalMetadata metadata)
     {
         var checkpoints = new CheckpointOptions
         {
@@ -159,7 +160,7 @@ internal sealed class MemberBoot
         VoterCheck.Report(_options.Log, history.View, history.Findings);
         CompareInitialCluster(stored.Self, stored.Committed, stored.Content);
         return new BootResult(
-            _layout, stored.Self, stored.Metadata.ClusterId, log, plan.Storage, snapshot, parts, _lifetime)
+            _layout, stored.Self, stored.Metadata.ClusterId, log, plan.Storage, snapshot, parts, _damage, _lifetime)
         {
             NeedsSnapshot = stored.Start.LacksFile || history.IsCorrected,
             LostEntries = plan.Loss.Entries,

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
-using Netcd.Raft;
 
 namespace Netcd.Server.Boot;
 
@@ -110,9 +110,9 @@ internal sealed class PeerUrlComparer(HostLookup lookup, TimeProvider time, IMem
         log?.Log(
             RaftLogLevel.Information,
             "resolved URL Host",
-            new KeyValuePair<string, object?>("url", url),
-            new KeyValuePair<string, object?>("host", parts.Address),
-            new KeyValuePair<string, object?>("resolved-addr", resolved));
+            ("url", url),
+            ("host", parts.Address),
+            ("resolved-addr", resolved));
         return ($"{parts.Scheme}://{resolved}", null);
     }
 
@@ -147,10 +147,10 @@ internal sealed class PeerUrlComparer(HostLookup lookup, TimeProvider time, IMem
         log?.Log(
             RaftLogLevel.Warning,
             "failed to resolve URL Host",
-            new KeyValuePair<string, object?>("url", url),
-            new KeyValuePair<string, object?>("host", host),
-            new KeyValuePair<string, object?>("retry-interval", "1s"),
-            new KeyValuePair<string, object?>("error", problem));
+            ("url", url),
+            ("host", host),
+            ("retry-interval", "1s"),
+            ("error", problem));
         try
         {
             await Task.Delay(RetryInterval, time, limit);

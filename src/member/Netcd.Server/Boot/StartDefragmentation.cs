@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Store.Storage;
 
 namespace Netcd.Server.Boot;
@@ -27,9 +26,9 @@ internal static class StartDefragmentation
             log?.Log(
                 RaftLogLevel.Information,
                 "Skipping defragmentation",
-                new("current-db-size-bytes", size),
-                new("current-db-size-in-use-bytes", used),
-                new("experimental-bootstrap-defrag-threshold-bytes", thresholdBytes));
+                ("current-db-size-bytes", size),
+                ("current-db-size-in-use-bytes", used),
+                ("experimental-bootstrap-defrag-threshold-bytes", thresholdBytes));
             return;
         }
 
@@ -46,7 +45,7 @@ internal static class StartDefragmentation
         log?.Log(
             RaftLogLevel.Information,
             "finished defragmenting directory",
-            new("current-db-size-bytes-diff", backend.SizeBytes - size),
-            new("current-db-size-bytes", backend.SizeBytes));
+            ("current-db-size-bytes-diff", backend.SizeBytes - size),
+            ("current-db-size-bytes", backend.SizeBytes));
     }
 }

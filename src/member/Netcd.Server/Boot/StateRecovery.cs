@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
 using Netcd.Server.Damage;
@@ -21,7 +20,7 @@ namespace Netcd.Server.Boot;
 internal static class StateRecovery
 {
     internal static StartingPoint FindStart(
-        MemberOptions options, DataLayout layout, SnapshotDirectory snapshots, bool mayLackDatabase = false)
+        DirectoryOptions options, DataLayout layout, SnapshotDirectory snapshots, bool mayLackDatabase = false)
     {
         try
         {
@@ -33,7 +32,7 @@ internal static class StateRecovery
         }
 
         void Warn(string problem) => options.Log?.Log(
-            RaftLogLevel.Warning, "failed to read a snap file", new KeyValuePair<string, object?>("error", problem));
+            RaftLogLevel.Warning, "failed to read a snap file", ("error", problem));
     }
 
     /// <param name="options">The member's.</param>
@@ -42,7 +41,7 @@ internal static class StateRecovery
     /// <param name="index">The last entry that <paramref name="members"/> includes.</param>
     /// <param name="damage">The one in the options of the backend.</param>
     internal static MemberParts Open(
-        MemberOptions options, Backend backend, MembershipView members, LogIndex index, DamageKeeper damage)
+        DirectoryOptions options, Backend backend, MembershipView members, LogIndex index, DamageKeeper damage)
     {
         var leases = new LeaseBucket(backend);
         var lessor = new Lessor(leases, LessorOptionsOf(options), options.ExpiryTime ?? options.Time);
@@ -70,7 +69,7 @@ internal static class StateRecovery
             damage);
     }
 
-    private static LessorOptions LessorOptionsOf(MemberOptions options) => new()
+    private static LessorOptions LessorOptionsOf(DirectoryOptions options) => new()
     {
         // Source: minTTL of etcd's server.go; grants below it are raised when they are applied.
         // Whole ticks, so that members with the same flags choose the same TTL.

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Server.Loops;
 using Netcd.Wal;
@@ -31,8 +30,8 @@ internal sealed class LogFetcher(
             log?.Log(
                 RaftLogLevel.Warning,
                 "failed to read the log for a follower; it gets a snapshot instead",
-                new KeyValuePair<string, object?>("index", range.Low.Value),
-                new KeyValuePair<string, object?>("error", problem.Message));
+                ("index", range.Low.Value),
+                ("error", problem.Message));
             Suspected?.Invoke();
             return default;
         }

@@ -1,4 +1,4 @@
-using Netcd.Raft;
+using Netcd.Base;
 using Netcd.Server.Shared;
 
 namespace Netcd.Server.Changes;

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Raft;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Membership;
 using Netcd.Server.Peers;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Server.Shared;
 
 namespace Netcd.Server.Changes;

@@ -1,4 +1,4 @@
-using Netcd.Raft;
+using Netcd.Base;
 
 namespace Netcd.Server.Compaction;
 
@@ -49,18 +49,18 @@ internal sealed class AutoCompactor(
             kind.Done(due, Now);
             Log(
                 RaftLogLevel.Information, "completed", due,
-                new KeyValuePair<string, object?>("took", time.GetElapsedTime(began)));
+                ("took", time.GetElapsedTime(began)));
         }
         else
         {
             Log(
                 RaftLogLevel.Warning, "failed", due,
-                new KeyValuePair<string, object?>("retry-interval", kind.Interval),
-                new KeyValuePair<string, object?>("error", refusal.ToString()));
+                ("retry-interval", kind.Interval),
+                ("error", refusal.ToString()));
         }
     }
 
     private void Log(
-        RaftLogLevel level, string state, long due, params ReadOnlySpan<KeyValuePair<string, object?>> more) =>
-        log?.Log(level, $"{state} auto {kind.Name} compaction", [new("revision", due), kind.Retention, .. more]);
+        RaftLogLevel level, string state, long due, params ReadOnlySpan<(string Key, object? Value)> more) =>
+        log?.Log(level, $"{state} auto {kind.Name} compaction", [("revision", due), kind.Retention, .. more]);
 }

@@ -10,7 +10,7 @@ internal interface IAutoCompaction
     string Name { get; }
 
     /// <summary>A field for its log lines.</summary>
-    KeyValuePair<string, object?> Retention { get; }
+    (string Key, object? Value) Retention { get; }
 
     /// <summary>Returns the revision to compact at a time since the start, or null if no compaction is due.</summary>
     long? Due(long revision, TimeSpan now);

@@ -37,7 +37,7 @@ internal sealed class PeriodicCompaction : IAutoCompaction
 
     public string Name => "periodic";
 
-    public KeyValuePair<string, object?> Retention => new("compact-period", _period);
+    public (string Key, object? Value) Retention => ("compact-period", _period);
 
     public long? Due(long revision, TimeSpan now)
     {

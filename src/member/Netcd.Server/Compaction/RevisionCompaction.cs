@@ -14,7 +14,7 @@ internal sealed class RevisionCompaction(long kept) : IAutoCompaction
 
     public string Name => "revision";
 
-    public KeyValuePair<string, object?> Retention => new("revision-compaction-retention", kept);
+    public (string Key, object? Value) Retention => ("revision-compaction-retention", kept);
 
     public long? Due(long revision, TimeSpan now) =>
         revision - kept is > 0 and var due && due != _lastCompacted ? due : null;

@@ -1,5 +1,5 @@
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
-using Netcd.Raft;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Compaction;
@@ -18,14 +18,14 @@ internal sealed class StoreLog(IMemberLog? log, MvccStore store)
             return;
         }
 
-        List<KeyValuePair<string, object?>> fields =
+        List<(string Key, object? Value)> fields =
         [
-            new("compact-revision", report.Revision),
-            new("took", report.Took),
+            ("compact-revision", report.Revision),
+            ("took", report.Took),
         ];
         if (report.Hash is { } hash)
         {
-            fields.Add(new("hash", hash.Hash));
+            fields.Add(("hash", hash.Hash));
         }
 
         fields.AddRange(Sizes(store.Backend.SizeBytes, store.Backend.SizeInUseBytes));
@@ -37,26 +37,26 @@ internal sealed class StoreLog(IMemberLog? log, MvccStore store)
     {
         var backend = store.Backend;
         var (size, inUse) = (backend.SizeBytes, backend.SizeInUseBytes);
-        log?.Log(RaftLogLevel.Information, "defragmenting", [new("path", path), .. Sizes(size, inUse)]);
+        log?.Log(RaftLogLevel.Information, "defragmenting", [("path", path), .. Sizes(size, inUse)]);
         var began = time.GetTimestamp();
         await backend.DefragmentAsync(freesSlowly);
         log?.Log(
             RaftLogLevel.Information,
             "finished defragmenting directory",
             [
-                new("path", path),
-                new("current-db-size-bytes-diff", backend.SizeBytes - size),
-                new("current-db-size-in-use-bytes-diff", backend.SizeInUseBytes - inUse),
+                ("path", path),
+                ("current-db-size-bytes-diff", backend.SizeBytes - size),
+                ("current-db-size-in-use-bytes-diff", backend.SizeInUseBytes - inUse),
                 .. Sizes(backend.SizeBytes, backend.SizeInUseBytes),
-                new("took", time.GetElapsedTime(began)),
+                ("took", time.GetElapsedTime(began)),
             ]);
     }
 
-    private static IEnumerable<KeyValuePair<string, object?>> Sizes(long bytes, long inUse) =>
+    private static IEnumerable<(string Key, object? Value)> Sizes(long bytes, long inUse) =>
     [
-        new("current-db-size-bytes", bytes),
-        new("current-db-size", HumanBytes.Format((ulong)bytes)),
-        new("current-db-size-in-use-bytes", inUse),
-        new("current-db-size-in-use", HumanBytes.Format((ulong)inUse)),
+        ("current-db-size-bytes", bytes),
+        ("current-db-size", HumanBytes.Format((ulong)bytes)),
+        ("current-db-size-in-use-bytes", inUse),
+        ("current-db-size-in-use", HumanBytes.Format((ulong)inUse)),
     ];
 }

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Corruption;
@@ -23,8 +22,8 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
         log?.Log(
             RaftLogLevel.Information,
             "starting initial corruption check",
-            new("local-member-id", host.Id),
-            new("timeout", timeout));
+            ("local-member-id", host.Id),
+            ("timeout", timeout));
         if (await host.HashAsync(0) is not (StoreStatus.Ok, var own, _) result)
         {
             return false;
@@ -35,7 +34,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             log?.Log(
                 RaftLogLevel.Information,
                 "skipped initial corruption check; the store has no keys",
-                new KeyValuePair<string, object?>("local-member-id", host.Id));
+                ("local-member-id", host.Id));
             return true;
         }
 
@@ -64,7 +63,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             log?.Log(
                 RaftLogLevel.Information,
                 "initial corruption checking passed; no corruption",
-                new KeyValuePair<string, object?>("local-member-id", host.Id));
+                ("local-member-id", host.Id));
         }
 
         return mismatches == 0;
@@ -87,7 +86,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
         var peers = await host.PeerHashesAsync(first.Revision);
         if (await host.ReadIndexAsync() is not Refusal.None and var refusal)
         {
-            Log(RaftLogLevel.Warning, "failed to check hash KV", "error", refusal);
+            log?.Log(RaftLogLevel.Warning, "failed to check hash KV", ("error", refusal));
             return;
         }
 
@@ -103,12 +102,12 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             log?.Log(
                 RaftLogLevel.Warning,
                 "found hash mismatch",
-                new("revision-1", first.Revision),
-                new("compact-revision-1", first.CompactRevision),
-                new("hash-1", first.Hash),
-                new("revision-2", second.Revision),
-                new("compact-revision-2", second.CompactRevision),
-                new("hash-2", second.Hash));
+                ("revision-1", first.Revision),
+                ("compact-revision-1", first.CompactRevision),
+                ("hash-1", first.Hash),
+                ("revision-2", second.Revision),
+                ("compact-revision-2", second.CompactRevision),
+                ("hash-2", second.Hash));
             corrupt.Add(host.Id);
         }
 
@@ -127,7 +126,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             host.RaiseCorrupt(corrupt[0]);
         }
 
-        Log(RaftLogLevel.Information, "finished peer corruption check", "number-of-peers-checked", answered);
+        log?.Log(RaftLogLevel.Information, "finished peer corruption check", ("number-of-peers-checked", answered));
     }
 
     /// <summary>
@@ -139,8 +138,8 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
         log?.Log(
             RaftLogLevel.Information,
             "starting compact hash check",
-            new("local-member-id", host.Id),
-            new("timeout", timeout));
+            ("local-member-id", host.Id),
+            ("timeout", timeout));
         var hashes = host.CompactionHashes.Where(hash => hash.Revision > _latestRevisionChecked)
             .OrderByDescending(hash => hash.Revision)
             .ToArray();
@@ -155,7 +154,7 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             }
         }
 
-        Log(RaftLogLevel.Information, "finished compaction hash check", "number-of-hashes-checked", tried);
+        log?.Log(RaftLogLevel.Information, "finished compaction hash check", ("number-of-hashes-checked", tried));
     }
 
     private void Compare(
@@ -183,13 +182,13 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             log?.Log(
                 RaftLogLevel.Warning,
                 problem,
-                new("leader-revision", currentRevision),
-                new("leader-compact-revision", second.CompactRevision),
-                new("leader-hash", first.Hash),
-                new("follower-revision", peer.Hash.CurrentRevision),
-                new("follower-compact-revision", theirs.CompactRevision),
-                new("follower-hash", theirs.Hash),
-                new("follower-peer-id", peer.Member));
+                ("leader-revision", currentRevision),
+                ("leader-compact-revision", second.CompactRevision),
+                ("leader-hash", first.Hash),
+                ("follower-revision", peer.Hash.CurrentRevision),
+                ("follower-compact-revision", theirs.CompactRevision),
+                ("follower-hash", theirs.Hash),
+                ("follower-peer-id", peer.Member));
         }
     }
 
@@ -205,10 +204,10 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
                 log?.Log(
                     RaftLogLevel.Warning,
                     "Skipped peer's hash",
-                    new("number-of-peers", peers.Count),
-                    new("leader-id", host.Id),
-                    new("peer-id", peer.Member),
-                    new("reason", peer.HasHash ? "the peer's CompactRevision doesn't match leader's" : "no response"));
+                    ("number-of-peers", peers.Count),
+                    ("leader-id", host.Id),
+                    ("peer-id", peer.Member),
+                    ("reason", peer.HasHash ? "the peer's CompactRevision doesn't match leader's" : "no response"));
                 continue;
             }
 
@@ -268,13 +267,13 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
             log?.Log(
                 RaftLogLevel.Error,
                 "Detected compaction hash mismatch",
-                new("leader-id", host.Id),
-                new("leader-revision", own.Revision),
-                new("leader-compact-revision", own.CompactRevision),
-                new("leader-hash", own.Hash),
-                new("peer-hash", hash),
-                new("peer-ids", string.Join(',', members)),
-                new("quorum-exist", hasQuorum));
+                ("leader-id", host.Id),
+                ("leader-revision", own.Revision),
+                ("leader-compact-revision", own.CompactRevision),
+                ("leader-hash", own.Hash),
+                ("peer-hash", hash),
+                ("peer-ids", string.Join(',', members)),
+                ("quorum-exist", hasQuorum));
         }
     }
 
@@ -293,22 +292,19 @@ internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, 
     private void LogDifference(string message, in KeyValueHash own, in PeerHashReport peer) => log?.Log(
         RaftLogLevel.Warning,
         message,
-        new("local-member-id", host.Id),
-        new("local-member-revision", own.Revision),
-        new("local-member-compact-revision", own.CompactRevision),
-        new("local-member-hash", own.Hash),
-        new("remote-peer-id", peer.Member),
-        new("remote-peer-revision", peer.Hash.CurrentRevision),
-        new("remote-peer-compact-revision", peer.Hash.Hash.CompactRevision),
-        new("remote-peer-hash", peer.Hash.Hash.Hash));
+        ("local-member-id", host.Id),
+        ("local-member-revision", own.Revision),
+        ("local-member-compact-revision", own.CompactRevision),
+        ("local-member-hash", own.Hash),
+        ("remote-peer-id", peer.Member),
+        ("remote-peer-revision", peer.Hash.CurrentRevision),
+        ("remote-peer-compact-revision", peer.Hash.Hash.CompactRevision),
+        ("remote-peer-hash", peer.Hash.Hash.Hash));
 
     private void LogCompared(RaftLogLevel level, string message, in KeyValueHash own, int compared) => log?.Log(
         level,
         message,
-        new("number-of-peers-checked", compared),
-        new("revision", own.Revision),
-        new("compactRevision", own.CompactRevision));
-
-    private void Log(RaftLogLevel level, string message, string field, object value) =>
-        log?.Log(level, message, new KeyValuePair<string, object?>(field, value));
+        ("number-of-peers-checked", compared),
+        ("revision", own.Revision),
+        ("compactRevision", own.CompactRevision));
 }

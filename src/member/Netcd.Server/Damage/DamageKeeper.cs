@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Raft;
+using Netcd.Server.Apply;
 using Netcd.Server.Boot;
 using Netcd.Server.States;
 using Netcd.Store.Checksums;
@@ -10,15 +10,12 @@ namespace Netcd.Server.Damage;
 /// The one place where every finding of damage arrives. It makes the finding durable, and decides what follows: the
 /// only voter goes on with its sound records, and any other member goes into quarantine (ADR 25). Thread safe.
 /// </summary>
-public sealed class DamageKeeper : IDamageSink
+public sealed class DamageKeeper : IDamageSink, IKnownDamage
 {
-    /// <summary>The place of the one <see cref="CorruptionException"/> that all members would find alike.</summary>
-    internal const string EntryPlace = "log entry";
-
     // With more, the database needs a restore. Reads still check every record.
     private const int RecordsMax = 1000;
 
-    private readonly MemberOptions _options;
+    private readonly DirectoryOptions _options;
     private readonly DataLayout _layout;
 
     // Held while the mark changes. Only the lock of the state is acquired inside it.
@@ -26,9 +23,8 @@ public sealed class DamageKeeper : IDamageSink
     private volatile DamageMark _mark = DamageMark.None;
     private volatile RepairObstacle _obstacle;
     private bool _isOverruled;
-    private Func<LogIndex>? _reached;
 
-    internal DamageKeeper(MemberOptions options, DataLayout layout, MemberStateKeeper state) =>
+    internal DamageKeeper(DirectoryOptions options, DataLayout layout, MemberStateKeeper state) =>
         (_options, _layout, State) = (options, layout, state);
 
     public DamageMark Mark => _mark;
@@ -46,6 +42,9 @@ public sealed class DamageKeeper : IDamageSink
     /// <inheritdoc/>
     public IReadOnlyList<DamagedRecord> Known => _mark.Records;
 
+    /// <inheritdoc/>
+    public bool LacksDatabase => State.LacksDatabase;
+
     internal MemberStateKeeper State { get; }
 
     /// <summary>Whether no damage to the database is known.</summary>
@@ -55,7 +54,7 @@ public sealed class DamageKeeper : IDamageSink
     public static CorruptionException? CauseOf(Exception? failure) => failure switch
     {
         null => null,
-        CorruptionException damage => damage.Place.StartsWith(EntryPlace, StringComparison.Ordinal) ? null : damage,
+        CorruptionException damage => EntryApplier.IsMalformedEntry(damage) ? null : damage,
         _ => CauseOf(failure.InnerException),
     };
 
@@ -68,7 +67,7 @@ public sealed class DamageKeeper : IDamageSink
             return true;
         }
 
-        if (_options.OnReopen is not null)
+        if (_options.MayQuarantine)
         {
             State.EnterQuarantine(damage, () => TryMarkQuarantine(damage.Message));
         }
@@ -108,13 +107,9 @@ public sealed class DamageKeeper : IDamageSink
     /// <summary>Ends the quarantine for good, if such a start has succeeded.</summary>
     internal void StoreOverruling() => Change(mark => _isOverruled ? mark with { } : mark);
 
-    /// <summary>Dates the damaged records that the start has found, and all later ones.</summary>
-    /// <param name="reached">Returns the last entry that may have been applied, now or before the start.</param>
-    internal void DateBy(Func<LogIndex> reached)
-    {
-        _reached = reached;
-        Change(mark => mark is { Records.Count: > 0, KnownSince: null } ? mark with { KnownSince = reached() } : mark);
-    }
+    /// <summary>Dates the damaged records that the start has found. Call it once the member's state is open.</summary>
+    internal void DateRecords() => Change(
+        mark => mark is { Records.Count: > 0, KnownSince: null } ? mark with { KnownSince = State.Reached } : mark);
 
     /// <summary>Returns false if the mark has a quarantine already, or cannot be stored.</summary>
     internal bool TryMarkQuarantine(string reason)
@@ -124,7 +119,10 @@ public sealed class DamageKeeper : IDamageSink
             mark.IsQuarantined ? mark : mark with { Database = reason, IsQuarantined = true, FoundAt = now });
         if (isNew)
         {
-            Log("the database is damaged; this member goes into quarantine, and serves no clients", reason);
+            _options.Log?.Log(
+                RaftLogLevel.Error,
+                "the database is damaged; this member goes into quarantine, and serves no clients",
+                ("damage", reason));
         }
 
         return isNew;
@@ -157,14 +155,19 @@ public sealed class DamageKeeper : IDamageSink
         }
         else
         {
-            Log("the log is damaged; check the disk", problem);
+            _options.Log?.Log(RaftLogLevel.Error, "the log is damaged; check the disk", ("damage", problem));
         }
     }
 
-    /// <summary>Notes durably that an entry is refused. Throws if that cannot be stored.</summary>
-    /// <param name="index">The entry.</param>
-    /// <param name="settled">No start replays the entries up to this one.</param>
-    internal void Refuse(LogIndex index, LogIndex settled) =>
+    /// <inheritdoc/>
+    public bool IsRefused(LogIndex index) => _mark.Refused is { Count: > 0 } refused && refused.Contains(index);
+
+    /// <inheritdoc/>
+    public bool WasKnownBefore(LogIndex index, DamagedRecord record) =>
+        _mark is var mark && index > mark.KnownSince && mark.Records.Contains(record);
+
+    /// <inheritdoc/>
+    public void Refuse(LogIndex index, LogIndex settled) =>
         Change(mark => mark with { Refused = [.. After(settled, mark), index] }, mayFail: false);
 
     /// <summary>Changes the mark, and stores it. Returns whether it has changed.</summary>
@@ -207,18 +210,16 @@ public sealed class DamageKeeper : IDamageSink
                 {
                     Database = mark.Database ?? damage.Message,
                     Records = [.. mark.Records, record.Record],
-                    KnownSince = _reached?.Invoke(),
+                    KnownSince = State.Reached,
                 }
                 : mark.Database is null ? mark with { Database = damage.Message } : mark);
         if (isNew)
         {
-            Log(
+            _options.Log?.Log(
+                RaftLogLevel.Error,
                 "the database is damaged, and no other voter has a copy; reads of the damaged part fail",
-                record is null ? damage.Message : $"{damage.Message}; its key is {record.Key}");
+                ("damage", record is null ? damage.Message : $"{damage.Message}; its key is {record.Key}"));
             State.NoteNewDamage();
         }
     }
-
-    private void Log(string message, string damage) =>
-        _options.Log?.Log(RaftLogLevel.Error, message, new KeyValuePair<string, object?>("damage", damage));
 }

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Scheduling;
 using Netcd.Server.Defragmenting;
 using Netcd.Server.Peers;
@@ -88,7 +87,7 @@ internal sealed class DatabaseRepair(
 
         // Only a sound leader shows that a sound member has the newest data. One in quarantine can send no snapshot.
         var sound = peers.ConvertAll(static one => one.Member.Id);
-        var advice = RepairText.Advice(obstacle, core, hasLog && sound.Contains(core.Status.Leader) ? sound : []);
+        var advice = RepairAdvice.For(obstacle, core, hasLog && sound.Contains(core.Status.Leader) ? sound : []);
         if ((obstacle, advice) != _logged && !core.State.IsStopping)
         {
             (core.Damage.Obstacle, _logged) = (obstacle, (obstacle, advice));
@@ -177,8 +176,7 @@ internal sealed class DatabaseRepair(
             var like = new KeyValueHash(0, offer.CompactRevision, offer.Revision);
             var opinions = _witnesses.AskAsync(source, peers, like);
             fetch = (offer, new FetchedDatabase(options.Disk, core.Layout, offer), opinions);
-            core.Log(
-                RaftLogLevel.Information, "fetching a database", ("from", source.Id), ("bytes", offer.Bytes));
+            core.Log(RaftLogLevel.Information, "fetching a database", ("from", source.Id), ("bytes", offer.Bytes));
             return fetch.Value.File;
         }
     }

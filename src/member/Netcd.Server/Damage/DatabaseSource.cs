@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Scheduling;
 using Netcd.Server.Shared;
 using Netcd.Store.Mvcc;

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
-using Netcd.Raft;
 using Netcd.Scheduling;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;

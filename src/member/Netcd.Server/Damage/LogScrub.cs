@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Disk.Background;
-using Netcd.Raft;
 using Netcd.Scheduling;
 using Netcd.Server.Proposals;
 using Netcd.Server.Shared;

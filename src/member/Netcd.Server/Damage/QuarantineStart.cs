@@ -10,7 +10,7 @@ namespace Netcd.Server.Damage;
 
 /// <summary>Decides whether a member with a log starts on its database, on a fetched one, or in quarantine.</summary>
 internal sealed class QuarantineStart(
-    MemberOptions options,
+    DirectoryOptions options,
     DataLayout layout,
     DamageKeeper damage,
     DatabaseRecovery database,
@@ -37,7 +37,7 @@ internal sealed class QuarantineStart(
 
     /// <summary>Reads the mark for a tool that works on the files of a stopped member.</summary>
     /// <exception cref="MemberStartException">The member is in quarantine.</exception>
-    internal static DamageKeeper LoadOutside(MemberOptions options, DataLayout layout)
+    internal static DamageKeeper LoadOutside(DirectoryOptions options, DataLayout layout)
     {
         var damage = new DamageKeeper(options, layout, new MemberStateKeeper());
         damage.Load();
@@ -60,7 +60,7 @@ internal sealed class QuarantineStart(
             damage.Overrule();
         }
 
-        if (options.ForceNewCluster || options.OnReopen is null)
+        if (options.ForceNewCluster || !options.MayQuarantine)
         {
             Refuse(damage.Mark, layout);
             return restart(null);

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Store.Schema;
 
@@ -9,7 +8,7 @@ namespace Netcd.Server.Damage;
 /// Puts a fetched database in place of the damaged one, at a start. A crash between any two steps leaves files from
 /// which the next start goes on. The log, with the member's ID, term and vote, is not touched.
 /// </summary>
-internal sealed class RepairFiles(MemberOptions options, DataLayout layout, DamageKeeper damage)
+internal sealed class RepairFiles(DirectoryOptions options, DataLayout layout, DamageKeeper damage)
 {
     /// <summary>A peer's database whose hash is confirmed. It is durable before it gets this name.</summary>
     internal static string FetchedIn(DataLayout layout) => layout.Snapshots + "/db.fetched";
@@ -47,7 +46,7 @@ internal sealed class RepairFiles(MemberOptions options, DataLayout layout, Dama
         options.Log?.Log(
             RaftLogLevel.Warning,
             "repaired the database with a peer's copy; check the disk, and then delete the damaged file",
-            new KeyValuePair<string, object?>("damaged-file", DamagedIn(layout)));
+            ("damaged-file", DamagedIn(layout)));
     }
 
     private bool Reaches(string path, LogIndex snapshot)

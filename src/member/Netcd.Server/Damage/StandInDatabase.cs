@@ -50,7 +50,7 @@ internal static class StandInDatabase
     /// <param name="applied">The entries up to this one count as applied.</param>
     /// <param name="onFatal">Called if a commit fails.</param>
     internal static Backend Create(
-        MemberOptions options,
+        DirectoryOptions options,
         DataLayout layout,
         DatabaseOutline outline,
         MembershipView members,

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Peers;
-using Netcd.Server.Upkeep;
+using Netcd.Server.Proposals;
 
 namespace Netcd.Server.Defragmenting;
 
@@ -13,7 +13,7 @@ namespace Netcd.Server.Defragmenting;
 /// Between the two steps it makes a linearizable read. So it knows every member that had started before it became
 /// busy, and those that start later find it busy.
 /// </remarks>
-internal sealed class DefragmentTurns(ClusterHost host, PeerPrograms peers)
+internal sealed class DefragmentTurns(ILeaderHost host, RequestIntake intake, PeerPrograms peers)
 {
     private int _holds;
 
@@ -29,7 +29,7 @@ internal sealed class DefragmentTurns(ClusterHost host, PeerPrograms peers)
     internal async Task<(DefragmentObstacle Obstacle, MemberId Other)> AskAsync()
     {
         Invariant.Check(IsBusy, $"a member asks for a turn before it is busy");
-        if (await host.ReadIndexAsync() != Refusal.None)
+        if (await intake.ReadIndexAsync() != Refusal.None)
         {
             return (DefragmentObstacle.Quorum, MemberId.None);
         }

@@ -1,4 +1,4 @@
-using Netcd.Raft;
+using Netcd.Base;
 using Netcd.Server.Compaction;
 using Netcd.Server.Shared;
 using Netcd.Store.Mvcc;

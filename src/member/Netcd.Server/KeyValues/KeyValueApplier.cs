@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Server.Observing;
 using Netcd.Server.Requests;
-using Netcd.Server.SlowRequests;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
@@ -17,6 +16,9 @@ namespace Netcd.Server.KeyValues;
 /// </summary>
 public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
 {
+    // How often compactions may overtake a read-only transaction before it is refused.
+    private const int ReadAttemptsMax = 16;
+
     private readonly List<bool> _path = [];
 
     // Created once, because the store's write transaction is always the same object.
@@ -28,10 +30,10 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
     private CorruptionException? _damage;
 
     /// <summary>Records how long transactions take that may be slow; null if that is not needed.</summary>
-    internal TxnTimes? Times { get; init; }
+    internal ITxnSteps? Times { get; init; }
 
     /// <summary>Gets the keys that change; null if that is not needed.</summary>
-    internal WrittenKeys? Written { get; set; }
+    internal WrittenKeys? Written { get; init; }
 
     private Refusal Outcome => _damage switch
     {
@@ -146,7 +148,7 @@ public sealed class KeyValueApplier(MvccStore store, Lessor lessor)
             catch (CompactedMeanwhileException)
             {
                 body.Clear();
-                if (attempts == MemberLimits.ReadAttemptsMax)
+                if (attempts == ReadAttemptsMax)
                 {
                     return Refusal.Compacted;
                 }

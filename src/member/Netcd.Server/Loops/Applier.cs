@@ -18,7 +18,7 @@ namespace Netcd.Server.Loops;
 /// </summary>
 internal sealed class Applier : ILoop, IApplier
 {
-    private readonly LoopInbox<ApplierInput> _inbox = new();
+    private readonly LoopInbox<ApplierInput> _inbox;
 
     // Guards the state machine, the effect handler and the fields below.
     private readonly Lock _turn;
@@ -27,6 +27,7 @@ internal sealed class Applier : ILoop, IApplier
     private readonly StateMachine _state;
     private readonly EffectHandler _effects;
     private readonly SlowApplyMonitor _watch;
+    private readonly SnapshotInstaller _installer;
     private readonly SnapshotRequests _snapshots;
     private readonly Queue<ApplierWork> _work = new();
 
@@ -41,13 +42,15 @@ internal sealed class Applier : ILoop, IApplier
     private bool _isBroken;
 
     internal Applier(
-        MemberCore core, MemberParts parts, StateMachine state, EffectHandler effects, SlowApplyMonitor watch)
+        MemberCore core,
+        MemberParts parts,
+        StateMachine state,
+        SnapshotInstaller installer,
+        EffectHandler effects,
+        SlowApplyMonitor watch)
     {
-        (_core, _parts) = (core, parts);
-        _turn = core.ApplierTurn;
-        _state = state;
-        _effects = effects;
-        _watch = watch;
+        (_core, _inbox, _turn) = (core, core.Applier, core.ApplierTurn);
+        (_parts, _state, _installer, _effects, _watch) = (parts, state, installer, effects, watch);
         _snapshots = new SnapshotRequests(core, parts.Store);
         _inbox.Owner = core.Options.Runtime.NewLoop("apply", this, core.Lifetime.Fail, MemberLimits.ApplierStackBytes);
         effects.ShowTerm(state.AppliedTerm);
@@ -78,9 +81,6 @@ internal sealed class Applier : ILoop, IApplier
             _inbox.Post(new ApplierInput { SnapshotRequest = request });
         }
     }
-
-    /// <summary>Takes the member's own snapshot if one is due.</summary>
-    internal void RemindOfSnapshot() => _inbox.Post(new ApplierInput { IsReminder = true });
 
     /// <summary>Refuses further work. The loop ends after the work that it has.</summary>
     internal void Close() => _inbox.Close();
@@ -248,9 +248,11 @@ internal sealed class Applier : ILoop, IApplier
                 return NextStep.Disk;
             case 1:
                 _state.BeginInstall(snapshot);
+                _installer.Swap(snapshot);
                 return NextStep.Disk;
             default:
-                var old = _state.FinishInstall(snapshot);
+                var old = _installer.Restore(snapshot);
+                _state.FinishInstall(snapshot);
                 _watch.Installing(isUnderWay: false);
                 _work.Dequeue();
                 _position = 0;

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Raft;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Apply;
 using Netcd.Server.Changes;
@@ -27,7 +26,7 @@ internal sealed class EffectHandler(
     MemberCore core,
     MvccStore store,
     RequestIntake intake,
-    MemberUpkeep upkeep,
+    IUpkeep upkeep,
     Housekeeper housekeeper,
     StoreWorker storeWorker,
     WatchHub watchers,

@@ -82,10 +82,7 @@ internal sealed class LogWriter(
         if (took > MemberLimits.SlowSync)
         {
             lines?.Log(
-                RaftLogLevel.Warning,
-                "slow fdatasync",
-                new("took", took),
-                new("expected-duration", MemberLimits.SlowSync));
+                RaftLogLevel.Warning, "slow fdatasync", ("took", took), ("expected-duration", MemberLimits.SlowSync));
         }
     }
 

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Server.Leasing;
 using Netcd.Server.Peers;
 using Netcd.Server.Shared;
@@ -12,7 +11,7 @@ internal sealed class RaftObserver(
     MemberCore core,
     LeasePrimacy primacy,
     LeaderLookup leaders,
-    MemberUpkeep upkeep,
+    IUpkeep upkeep,
     Housekeeper housekeeper) : IRaftObserver
 {
     // Ticks to skip once the other members are connected; 0 if that is done, or not wanted.

@@ -2,10 +2,8 @@ using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
-using Netcd.Server.Membership;
 using Netcd.Server.Requests;
 using Netcd.Server.SlowRequests;
 
@@ -30,12 +28,6 @@ internal sealed class SlowApplyMonitor(
 
     /// <summary>Records the times of transactions.</summary>
     public TxnTimes Times { get; } = new(time);
-
-    /// <summary>Logs changes of users and roles.</summary>
-    public AuthLog? AuthLog { get; } = log is null ? null : new AuthLog(log);
-
-    /// <summary>Logs changes of members, alarms and versions.</summary>
-    public ClusterLog? ClusterLog { get; } = log is null ? null : new ClusterLog(clusterId, memberId, log);
 
     public long Start() => time.GetTimestamp();
 
@@ -119,18 +111,18 @@ internal sealed class SlowApplyMonitor(
             return;
         }
 
-        List<KeyValuePair<string, object?>> fields = [new("took", took)];
+        List<(string Key, object? Value)> fields = [("took", took)];
         if (isSlow)
         {
-            fields.Add(new("expected-duration", tooLong));
-            fields.Add(new("prefix", ""));
+            fields.Add(("expected-duration", tooLong));
+            fields.Add(("prefix", ""));
         }
 
-        fields.Add(new("request", RequestText.OfEntry(entry.Data.Span)));
-        fields.Add(new("response", SizeOfAnswer(kind, entry, outcome) is { } size ? $"size:{size}" : ""));
+        fields.Add(("request", RequestText.OfEntry(entry.Data.Span)));
+        fields.Add(("response", SizeOfAnswer(kind, entry, outcome) is { } size ? $"size:{size}" : ""));
         if (outcome.Refusal != Refusal.None)
         {
-            fields.Add(new("error", RefusalText.Of(outcome.Refusal)));
+            fields.Add(("error", RefusalText.Of(outcome.Refusal)));
         }
 
         log.Log(RaftLogLevel.Warning, message, [.. fields]);

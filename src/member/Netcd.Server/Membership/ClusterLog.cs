@@ -1,6 +1,5 @@
 using System.Globalization;
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Requests;
 using Netcd.Server.Versions;
@@ -13,10 +12,10 @@ namespace Netcd.Server.Membership;
 /// </summary>
 internal sealed class ClusterLog(ulong clusterId, MemberId localId, IMemberLog log)
 {
-    private readonly KeyValuePair<string, object?> _cluster =
-        new("cluster-id", clusterId.ToString("x", CultureInfo.InvariantCulture));
+    private readonly (string Key, object? Value) _cluster =
+        ("cluster-id", clusterId.ToString("x", CultureInfo.InvariantCulture));
 
-    private readonly KeyValuePair<string, object?> _local = new("local-member-id", localId);
+    private readonly (string Key, object? Value) _local = ("local-member-id", localId);
 
     private long _deniedTransactions;
 
@@ -29,16 +28,16 @@ internal sealed class ClusterLog(ulong clusterId, MemberId localId, IMemberLog l
                 RaftLogLevel.Warning,
                 "denied a transaction that etcd before 3.5.30 and 3.6.11 may carry out; if a member ran such a "
                 + "release, compare the members with 'etcdctl endpoint hashkv --cluster'",
-                new("entry-index", index.Value),
-                new("count", _deniedTransactions));
+                ("entry-index", index.Value),
+                ("count", _deniedTransactions));
         }
     }
 
     internal void AlarmChanged(Alarm alarm, bool isRaised) => log.Log(
         RaftLogLevel.Warning,
         isRaised ? "alarm raised" : "alarm disarmed",
-        new("alarm", alarm.Type == AlarmType.NoSpace ? "NOSPACE" : "CORRUPT"),
-        new("from", alarm.Member));
+        ("alarm", alarm.Type == AlarmType.NoSpace ? "NOSPACE" : "CORRUPT"),
+        ("from", alarm.Member));
 
     /// <summary>Logs a change of members that was carried out.</summary>
     /// <param name="change">The change.</param>
@@ -51,33 +50,33 @@ internal sealed class ClusterLog(ulong clusterId, MemberId localId, IMemberLog l
                 Write(
                     RaftLogLevel.Warning,
                     "skipped removing already removed member",
-                    Field("removed-remote-peer-id", change.Id));
+                    ("removed-remote-peer-id", change.Id));
                 break;
             case ConfChangeType.RemoveNode:
                 Write(
                     RaftLogLevel.Information,
                     "removed member",
-                    new("removed-remote-peer-id", change.Id),
-                    new("removed-remote-peer-urls", before.PeerUrls),
-                    new("removed-remote-peer-is-learner", before.IsLearner));
+                    ("removed-remote-peer-id", change.Id),
+                    ("removed-remote-peer-urls", before.PeerUrls),
+                    ("removed-remote-peer-is-learner", before.IsLearner));
                 break;
             case ConfChangeType.UpdateNode:
                 Write(
                     RaftLogLevel.Information,
                     "updated member",
-                    new("updated-remote-peer-id", change.Id),
-                    new("updated-remote-peer-urls", change.Member.PeerUrls));
+                    ("updated-remote-peer-id", change.Id),
+                    ("updated-remote-peer-urls", change.Member.PeerUrls));
                 break;
             case var _ when change.IsPromotion:
-                Write(RaftLogLevel.Information, "promote member", Field("promoted-member-id", change.Id));
+                Write(RaftLogLevel.Information, "promote member", ("promoted-member-id", change.Id));
                 break;
             default:
                 Write(
                     RaftLogLevel.Information,
                     "added member",
-                    new("added-peer-id", change.Id),
-                    new("added-peer-peer-urls", change.Member.PeerUrls),
-                    new("added-peer-is-learner", change.Type == ConfChangeType.AddLearnerNode));
+                    ("added-peer-id", change.Id),
+                    ("added-peer-peer-urls", change.Member.PeerUrls),
+                    ("added-peer-is-learner", change.Type == ConfChangeType.AddLearnerNode));
                 break;
         }
     }
@@ -91,21 +90,19 @@ internal sealed class ClusterLog(ulong clusterId, MemberId localId, IMemberLog l
             Write(
                 RaftLogLevel.Information,
                 "set initial cluster version",
-                Field("cluster-version", Release.Short(version)));
+                ("cluster-version", Release.Short(version)));
         }
         else
         {
             Write(
                 RaftLogLevel.Information,
                 "updated cluster version",
-                new("from", Release.Short(previous)),
-                new("to", Release.Short(version)));
+                ("from", Release.Short(previous)),
+                ("to", Release.Short(version)));
         }
     }
 
-    private static KeyValuePair<string, object?> Field(string name, object value) => new(name, value);
-
     private void Write(
-        RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
+        RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields) =>
         log.Log(level, message, [_cluster, _local, .. fields]);
 }

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Raft;
+using Netcd.Base;
 using Netcd.Store.Storage;
 
 namespace Netcd.Server.Membership;
@@ -28,8 +28,8 @@ internal static class MembershipCorrection
         log?.Log(
             RaftLogLevel.Warning,
             "corrected the members in the database",
-            new KeyValuePair<string, object?>("consistent-index", backend.ConsistentIndex.Value),
-            new KeyValuePair<string, object?>("differences", string.Join("; ", differences)));
+            ("consistent-index", backend.ConsistentIndex.Value),
+            ("differences", string.Join("; ", differences)));
     }
 
     private static void CorrectMembers(

@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Raft;
+using Netcd.Server.Boot;
 
 namespace Netcd.Server.Membership;
 
@@ -19,7 +19,7 @@ internal static class SeparateClusterCheck
         + "'etcdctl member add'. If the cluster is as you want it, remove the flag";
 
     /// <summary>Compares the flag with the newest membership in a member's files.</summary>
-    internal static void Report(MemberOptions options, MemberId self, MembershipView view)
+    internal static void Report(DirectoryOptions options, MemberId self, MembershipView view)
     {
         if (!IsSeparate(options, self, view))
         {
@@ -29,13 +29,13 @@ internal static class SeparateClusterCheck
         options.Log?.Log(
             RaftLogLevel.Warning,
             Message,
-            new("initial-cluster", Pairs(options.InitialCluster)),
-            new("members-in-data", Pairs(view.Members.Select(static one => new InitialMember(one.Name, one.PeerUrls)))),
-            new("data-dir", options.DataDirectory),
-            new("remedy", Remedy));
+            ("initial-cluster", Pairs(options.InitialCluster)),
+            ("members-in-data", Pairs(view.Members.Select(static one => new InitialMember(one.Name, one.PeerUrls)))),
+            ("data-dir", options.DataDirectory),
+            ("remedy", Remedy));
     }
 
-    private static bool IsSeparate(MemberOptions options, MemberId self, MembershipView view)
+    private static bool IsSeparate(DirectoryOptions options, MemberId self, MembershipView view)
     {
         // A member that has joined may have only a part of the log, while its flag names the newest members. A member
         // that is alone cannot be behind.
@@ -49,7 +49,7 @@ internal static class SeparateClusterCheck
             && !view.Members.Any(peer => peer.Id != self && IsInFlag(options, peer));
     }
 
-    private static bool IsInFlag(MemberOptions options, ClusterMember peer) => options.InitialCluster.Any(named =>
+    private static bool IsInFlag(DirectoryOptions options, ClusterMember peer) => options.InitialCluster.Any(named =>
         named.Name == peer.Name
         || named.PeerUrls.Intersect(peer.PeerUrls, StringComparer.Ordinal).Any()
         || ClusterIdentity.MemberIdOf(named.PeerUrls, options.InitialClusterToken) == peer.Id);

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 
 namespace Netcd.Server.Membership;
 
@@ -60,8 +59,8 @@ internal static class VoterCheck
             log?.Log(
                 RaftLogLevel.Warning,
                 "the listed voters and raft's voters differ",
-                new KeyValuePair<string, object?>("voters", string.Join(' ', view.Configuration.Voters)),
-                new KeyValuePair<string, object?>("differences", string.Join("; ", all)));
+                ("voters", string.Join(' ', view.Configuration.Voters)),
+                ("differences", string.Join("; ", all)));
         }
     }
 

@@ -1,4 +1,4 @@
-using Netcd.Raft;
+using Netcd.Base;
 using Netcd.Store.Checkpoints;
 
 namespace Netcd.Server.Opening;
@@ -9,38 +9,36 @@ internal sealed class CheckpointLog(IMemberLog log) : ICheckpointLog
     public void Loaded(string path, long revision, long laterRecords) => log.Log(
         RaftLogLevel.Information,
         "loaded the index from its checkpoint",
-        new("path", path),
-        new("revision", revision),
-        new("later-records", laterRecords));
+        ("path", path),
+        ("revision", revision),
+        ("later-records", laterRecords));
 
     public void NotLoaded(string reason) => log.Log(
-        RaftLogLevel.Information,
-        "no usable checkpoint of the index; scanning the database",
-        new KeyValuePair<string, object?>("reason", reason));
+        RaftLogLevel.Information, "no usable checkpoint of the index; scanning the database", ("reason", reason));
 
     public void Written(string path, long revision, long bytes, TimeSpan took) => log.Log(
         RaftLogLevel.Information,
         "saved a checkpoint of the index",
-        new("path", path),
-        new("revision", revision),
-        new("bytes", bytes),
-        new("took", took));
+        ("path", path),
+        ("revision", revision),
+        ("bytes", bytes),
+        ("took", took));
 
     public void NotWritten(Exception problem) => log.Log(
         RaftLogLevel.Warning,
         "failed to save a checkpoint of the index; the next start may be slower",
-        new KeyValuePair<string, object?>("error", problem.Message));
+        ("error", problem.Message));
 
     public void CheckPostponed(TimeSpan wait, IOException? failure) => log.Log(
         RaftLogLevel.Warning,
         "postponed the background check of the database, which "
         + (failure is null ? "is near its quota" : $"has failed: {failure.Message}"),
-        new KeyValuePair<string, object?>("retry-in", wait));
+        ("retry-in", wait));
 
     public void Checked(long bytes, bool hasComparedKeys, TimeSpan took) => log.Log(
         RaftLogLevel.Information,
         "checked the database in the background",
-        new("bytes", bytes),
-        new("compared-with-index", hasComparedKeys),
-        new("took", took));
+        ("bytes", bytes),
+        ("compared-with-index", hasComparedKeys),
+        ("took", took));
 }

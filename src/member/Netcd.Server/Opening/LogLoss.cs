@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Raft;
 using Netcd.Raft.Elections;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
@@ -13,7 +12,7 @@ namespace Netcd.Server.Opening;
 /// Decides at a start whether the log may have lost entries that the member has acknowledged, and what follows from
 /// that. The signs are valid records behind damage, a database that is ahead of the log, and an earlier start's mark.
 /// </summary>
-internal sealed class LogLoss(MemberOptions options, WalContent content)
+internal sealed class LogLoss(DirectoryOptions options, WalContent content)
 {
     internal const string TornMessage = "repaired the log: its last write was torn";
     internal const string LengthMessage = "corrected a damaged length in the log; no entry is lost, but check the disk";
@@ -39,7 +38,7 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
     /// <summary>Touches no file.</summary>
     /// <exception cref="CorruptionException">Entries are lost, and no other member can have them.</exception>
     /// <exception cref="MemberStartException">The same, and only the database shows it.</exception>
-    internal static LogLoss Judge(MemberOptions options, StoredMember stored)
+    internal static LogLoss Judge(DirectoryOptions options, StoredMember stored)
     {
         var (content, database) = (stored.Content, stored.Database);
         var loss = new LogLoss(options, content);
@@ -137,29 +136,28 @@ internal sealed class LogLoss(MemberOptions options, WalContent content)
     {
         foreach (var wrong in content.WrongLengths)
         {
-            Log(RaftLogLevel.Warning, LengthMessage, "damage", wrong.ToString());
+            options.Log?.Log(RaftLogLevel.Warning, LengthMessage, ("damage", wrong.ToString()));
         }
 
         if (content is { Repaired: true, Damage: null })
         {
-            Log(RaftLogLevel.Warning, TornMessage, "path", layout.Wal);
+            options.Log?.Log(RaftLogLevel.Warning, TornMessage, ("path", layout.Wal));
         }
 
         if (_reason == ReportedReason)
         {
-            options.Log?.Log(
-                RaftLogLevel.Error, AbstainingMessage, new("reason", _reason), new("advice", RollbackAdvice));
+            options.Log?.Log(RaftLogLevel.Error, AbstainingMessage, ("reason", _reason), ("advice", RollbackAdvice));
         }
         else if (_mark is not null)
         {
-            Log(RaftLogLevel.Error, AbstainingMessage, "reason", _reason);
+            options.Log?.Log(RaftLogLevel.Error, AbstainingMessage, ("reason", _reason));
         }
         else if (content.Damage is { } damage)
         {
-            Log(RaftLogLevel.Error, "cut off a damaged log; the entries after the damage are lost", "at", damage.Place);
+            options.Log?.Log(
+                RaftLogLevel.Error,
+                "cut off a damaged log; the entries after the damage are lost",
+                ("at", damage.Place));
         }
     }
-
-    private void Log(RaftLogLevel level, string message, string field, string value) =>
-        options.Log?.Log(level, message, new KeyValuePair<string, object?>(field, value));
 }

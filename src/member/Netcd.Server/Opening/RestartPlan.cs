@@ -23,7 +23,7 @@ internal sealed record RestartPlan(
 {
     /// <exception cref="MemberStartException">The files do not allow a start with these flags.</exception>
     /// <exception cref="CorruptionException">Entries are lost, and no other member can have them.</exception>
-    internal static RestartPlan Decide(MemberOptions options, StoredMember stored)
+    internal static RestartPlan Decide(DirectoryOptions options, StoredMember stored)
     {
         var loss = LogLoss.Judge(options, stored);
         var isOnlyVoter =
@@ -100,7 +100,7 @@ internal sealed record RestartPlan(
 
     // Who was to write the first batch of an empty log; null if a leader fills it: a member that joined has an id that
     // no flags give, or is started as one of an existing cluster.
-    private static List<ClusterMember>? FoundersOfEmptyLog(MemberOptions options, StoredMember stored)
+    private static List<ClusterMember>? FoundersOfEmptyLog(DirectoryOptions options, StoredMember stored)
     {
         if (!options.IsNewCluster || !stored.Start.Snapshot.IsEmpty || !stored.Content.State.IsEmpty)
         {

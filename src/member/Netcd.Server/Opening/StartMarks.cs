@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Raft;
 using Netcd.Server.Boot;
 
 namespace Netcd.Server.Opening;
@@ -10,12 +9,12 @@ namespace Netcd.Server.Opening;
 /// their data cannot tell that from their first start, and a majority of them founds an empty cluster with the old IDs.
 /// docs/formats/cluster-folder.md has their names.
 /// </summary>
-internal sealed class StartMarks(MemberOptions options, string directory)
+internal sealed class StartMarks(DirectoryOptions options, string directory)
 {
     private string OfCluster => $"{directory}/v1-cluster-{Uri.EscapeDataString(options.InitialClusterToken)}";
 
     /// <summary>Returns null if the member keeps no marks.</summary>
-    internal static StartMarks? Of(MemberOptions options) =>
+    internal static StartMarks? Of(DirectoryOptions options) =>
         options.StartMarksDirectory is { } directory ? new StartMarks(options, directory) : null;
 
     /// <exception cref="MemberStartException">This member has been in the cluster that it would found.</exception>
@@ -50,7 +49,7 @@ internal sealed class StartMarks(MemberOptions options, string directory)
             options.Log?.Log(
                 RaftLogLevel.Error,
                 "cannot write to --start-marks-dir: if this member loses its data, it may found an empty cluster",
-                new KeyValuePair<string, object?>("error", problem.Message));
+                ("error", problem.Message));
         }
     }
 

@@ -1,16 +1,15 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Opening;
 
 /// <summary>Logs how long each phase of a start has taken, and the progress of a long scan.</summary>
-internal sealed class StartReport(MemberOptions options)
+internal sealed class StartReport(DirectoryOptions options)
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
 
-    private readonly List<KeyValuePair<string, object?>> _phases = [];
+    private readonly List<(string Key, object? Value)> _phases = [];
     private long _phaseBegan = options.Time.GetTimestamp();
 
     /// <summary>Returns the callback for <see cref="StoreOptions.Scanning"/>.</summary>
@@ -29,8 +28,8 @@ internal sealed class StartReport(MemberOptions options)
                 log?.Log(
                     RaftLogLevel.Information,
                     "scanning the database",
-                    new("read-bytes", bytes),
-                    new("total-bytes", totalBytes));
+                    ("read-bytes", bytes),
+                    ("total-bytes", totalBytes));
             }
 
             lastBytes = bytes;
@@ -43,7 +42,7 @@ internal sealed class StartReport(MemberOptions options)
 
         // A start that ends in quarantine reads the log twice.
         _phases.RemoveAll(phase => phase.Key == $"{name}-took");
-        _phases.Add(new($"{name}-took", options.Time.GetElapsedTime(_phaseBegan, now)));
+        _phases.Add(($"{name}-took", options.Time.GetElapsedTime(_phaseBegan, now)));
         _phaseBegan = now;
     }
 
@@ -52,12 +51,12 @@ internal sealed class StartReport(MemberOptions options)
     /// <param name="commit">The commit index of a restart; null for the first start.</param>
     internal void LogIdentity(WalMetadata ids, LogIndex? commit)
     {
-        KeyValuePair<string, object?> cluster = new("cluster-id", $"{ids.ClusterId:x}");
-        KeyValuePair<string, object?> member = new("local-member-id", ids.MemberId);
+        (string Key, object? Value) cluster = ("cluster-id", $"{ids.ClusterId:x}");
+        (string Key, object? Value) member = ("local-member-id", ids.MemberId);
         if (commit is { } index)
         {
             var message = options.ForceNewCluster ? "forcing restart member" : "restarting local member";
-            options.Log?.Log(RaftLogLevel.Information, message, cluster, member, new("commit-index", index.Value));
+            options.Log?.Log(RaftLogLevel.Information, message, cluster, member, ("commit-index", index.Value));
         }
         else
         {
@@ -68,5 +67,5 @@ internal sealed class StartReport(MemberOptions options)
     internal void Log(long databaseBytes, long keys) => options.Log?.Log(
         RaftLogLevel.Information,
         "opened the data directory",
-        [new("db-size-bytes", databaseBytes), new("keys", keys), .. _phases]);
+        [("db-size-bytes", databaseBytes), ("keys", keys), .. _phases]);
 }

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Boot;
 using Netcd.Server.Damage;
@@ -49,7 +48,7 @@ internal sealed record StoredMember(
     /// <exception cref="MemberStartException">The files have something that this release does not support.</exception>
     /// <exception cref="CorruptionException">They are damaged.</exception>
     internal static StoredMember Read(
-        MemberOptions options, DataLayout layout, SnapshotDirectory snapshots, DatabaseRecovery? recovery)
+        DirectoryOptions options, DataLayout layout, SnapshotDirectory snapshots, DatabaseRecovery? recovery)
     {
         var start = StateRecovery.FindStart(options, layout, snapshots, mayLackDatabase: recovery is null);
         CheckV2Keys(options, layout, start.Snapshot);
@@ -80,7 +79,7 @@ internal sealed record StoredMember(
     public void Dispose() => Log.Dispose();
 
     private static (LockedLog Log, LogIndex Outlined) LockLog(
-        MemberOptions options, DataLayout layout, StartingPoint start, LogIndex settled)
+        DirectoryOptions options, DataLayout layout, StartingPoint start, LogIndex settled)
     {
         var outline = new LogOutline(options.ForceNewCluster ? LogIndex.Zero : settled);
         var log = WriteAheadLog.Examine(options.Disk, layout.Wal, start.Record, options.Wal, outline.Substitute);
@@ -95,7 +94,7 @@ internal sealed record StoredMember(
     }
 
     private static (MembershipHistory Stored, MembershipHistory Committed) FollowMembers(
-        MemberOptions options, StartingPoint start, WalContent content, DatabaseOutline database)
+        DirectoryOptions options, StartingPoint start, WalContent content, DatabaseOutline database)
     {
         var history = MembershipHistory.Follow(start, content, database);
         DataVersions.Check(history.View.Version, database.StorageVersion);
@@ -116,7 +115,7 @@ internal sealed record StoredMember(
     }
 
     // Source: AssertNoV2StoreContent of etcd's server/storage/util.go.
-    private static void CheckV2Keys(MemberOptions options, DataLayout layout, Snapshot snapshot)
+    private static void CheckV2Keys(DirectoryOptions options, DataLayout layout, Snapshot snapshot)
     {
         if (snapshot.IsEmpty
             || !V2Tree.HoldsUserKeys(snapshot.Data, $"{layout.Snapshots}: snapshot {snapshot.Metadata.Index}"))
@@ -126,23 +125,23 @@ internal sealed record StoredMember(
 
         if (!options.DropsV2Keys)
         {
-            Warn("version 2 keys are not supported", "to-drop-them", "--v2-deprecation=write-only-skip-check");
+            options.Log?.Log(
+                RaftLogLevel.Warning,
+                "version 2 keys are not supported",
+                ("to-drop-them", "--v2-deprecation=write-only-skip-check"));
             throw new MemberStartException(
                 "detected disallowed custom content in v2store for stage --v2-deprecation=write-only");
         }
 
-        Warn(
+        options.Log?.Log(
+            RaftLogLevel.Warning,
             "WARNING: --v2-deprecation=write-only-skip-check is enabled; v2 content detected, but validation check is "
             + "being bypassed",
-            "snapshot-index",
-            snapshot.Metadata.Index.ToString());
-
-        void Warn(string message, string field, string value) =>
-            options.Log?.Log(RaftLogLevel.Warning, message, new KeyValuePair<string, object?>(field, value));
+            ("snapshot-index", snapshot.Metadata.Index.ToString()));
     }
 
     // Another program may have kept these keys, so only the operator can decide to drop them.
-    private static void CheckV2Writes(MemberOptions options, IReadOnlyList<Entry> entries)
+    private static void CheckV2Writes(DirectoryOptions options, IReadOnlyList<Entry> entries)
     {
         if (!options.DropsV2Keys && V2Writes.FindFirst(entries) is var (index, path))
         {

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Damage;
 using Netcd.Server.Loops;
@@ -13,7 +12,7 @@ namespace Netcd.Server.Shared;
 
 /// <summary>
 /// What all parts of one member share. Everything here is thread safe, and nothing here can write to the store or
-/// refers to those parts: they reach the raft loop through its inbox.
+/// refers to those parts: they reach the raft loop and the applier through their inboxes.
 /// </summary>
 internal sealed class MemberCore(MemberOptions options, BootResult boot)
 {
@@ -23,7 +22,7 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot)
 
     internal MemberLifetime Lifetime { get; } = boot.Lifetime;
 
-    internal MemberStateKeeper State { get; } = boot.Parts.State;
+    internal MemberStateKeeper State { get; } = boot.Damage.State;
 
     internal MemberId Id { get; } = boot.MemberId;
 
@@ -37,9 +36,11 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot)
 
     internal MemberStatus Status { get; } = new();
 
-    internal DamageKeeper Damage { get; } = boot.Parts.Damage;
+    internal DamageKeeper Damage { get; } = boot.Damage;
 
     internal LoopInbox<RaftInput> Raft { get; } = new();
+
+    internal LoopInbox<ApplierInput> Applier { get; } = new();
 
     internal ReceivedScan Received { get; } = new(options.Disk);
 
@@ -61,7 +62,7 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot)
     /// <summary>Whether a member is known to run etcd 3.4, or the operator keeps the way back to it open.</summary>
     internal bool NeedsEtcd34 => Releases.OldestEtcd.Is34 || ServerVersion.IsLower(options.MaxClusterVersion, "3.5.0");
 
-    /// <summary>Held by the loop that acts as the applier: see <see cref="Applier.TryApplyHere"/>.</summary>
+    /// <summary>Held by the loop that acts as the applier: see <c>Applier.TryApplyHere</c>.</summary>
     internal Lock ApplierTurn { get; } = new();
 
     internal void CheckApplier() =>
@@ -90,19 +91,6 @@ internal sealed class MemberCore(MemberOptions options, BootResult boot)
         }
     }
 
-    internal void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Name, object Value)> fields)
-    {
-        if (options.Log is not { } log)
-        {
-            return;
-        }
-
-        var pairs = new KeyValuePair<string, object?>[fields.Length];
-        for (var i = 0; i < pairs.Length; i++)
-        {
-            pairs[i] = new KeyValuePair<string, object?>(fields[i].Name, fields[i].Value);
-        }
-
-        log.Log(level, message, pairs);
-    }
+    internal void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields) =>
+        options.Log?.Log(level, message, fields);
 }

@@ -1,8 +1,6 @@
 using Netcd.Server.Apply;
 using Netcd.Server.Auth;
-using Netcd.Server.Damage;
 using Netcd.Server.Membership;
-using Netcd.Server.States;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
@@ -24,10 +22,8 @@ internal sealed record MemberParts(
     Quota Quota,
     AuthStore Auth,
     SimpleTokens Tokens,
-    DamageKeeper Damage)
+    IKnownDamage Damage)
 {
     /// <summary>The backend that is in use.</summary>
     internal Backend Backend => Store.Backend;
-
-    internal MemberStateKeeper State => Damage.State;
 }

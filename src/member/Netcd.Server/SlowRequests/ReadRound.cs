@@ -1,6 +1,5 @@
 using System.Globalization;
 using Netcd.Base;
-using Netcd.Raft;
 
 namespace Netcd.Server.SlowRequests;
 

@@ -44,7 +44,7 @@ public sealed class StepTrace(string operation, TimeProvider time, long started)
     }
 
     /// <summary>Returns message and fields of the line for a request that has just ended.</summary>
-    public (string Message, KeyValuePair<string, object?>[] Fields) Line(long ended)
+    public (string Message, (string Key, object? Value)[] Fields) Line(long ended)
     {
         var id = (uint)time.GetUtcNow().Ticks & int.MaxValue;
         var threshold = ShowsAll ? TimeSpan.Zero : Threshold / (_steps.Count + 1);
@@ -64,12 +64,12 @@ public sealed class StepTrace(string operation, TimeProvider time, long started)
         var now = time.GetUtcNow();
         return ($"trace[{id}] {operation}",
         [
-            new("detail", _details.Length == 0 ? "" : "{" + _details + "}"),
-            new("duration", duration),
-            new("start", now - duration),
-            new("end", now),
-            new("steps", shown),
-            new("step_count", shown.Count),
+            ("detail", _details.Length == 0 ? "" : "{" + _details + "}"),
+            ("duration", duration),
+            ("start", now - duration),
+            ("end", now),
+            ("steps", shown),
+            ("step_count", shown.Count),
         ]);
     }
 }

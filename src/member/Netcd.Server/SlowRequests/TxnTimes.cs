@@ -1,3 +1,4 @@
+using Netcd.Server.KeyValues;
 using Netcd.Server.Requests;
 
 namespace Netcd.Server.SlowRequests;
@@ -7,7 +8,7 @@ namespace Netcd.Server.SlowRequests;
 /// checks, then each operation. Small transactions are not measured, because reading the clock is a noticeable part of
 /// one, and their steps are not what makes them slow.
 /// </summary>
-internal sealed class TxnTimes(TimeProvider time)
+internal sealed class TxnTimes(TimeProvider time) : ITxnSteps
 {
     // From this size on, it is worth reading the clock: about 50 us of work.
     private const int MeasuredBytesMin = 2 * 1024;
@@ -20,9 +21,7 @@ internal sealed class TxnTimes(TimeProvider time)
     private IReadOnlyList<bool> _path = [];
     private bool _isOn;
 
-    /// <param name="request">The transaction, which is about to begin.</param>
-    /// <param name="path">The branches that are taken; filled by the first step.</param>
-    internal void Begin(in TxnRequestView request, IReadOnlyList<bool> path)
+    public void Begin(in TxnRequestView request, IReadOnlyList<bool> path)
     {
         _ends.Clear();
         _path = path;
@@ -32,8 +31,7 @@ internal sealed class TxnTimes(TimeProvider time)
             || HasRange(request.Failure);
     }
 
-    /// <summary>Notes the end of the next step.</summary>
-    internal void Mark()
+    public void Mark()
     {
         if (_isOn && _ends.Count < StepsMax)
         {

@@ -3,7 +3,6 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
 using Netcd.Disk.Background;
-using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Membership;
 using Netcd.Server.Peers;
@@ -152,8 +151,8 @@ internal sealed class ReceivedDatabases(
             log?.Log(
                 RaftLogLevel.Error,
                 "rejected a damaged database snapshot",
-                new KeyValuePair<string, object?>("snapshot-index", index.Value),
-                new KeyValuePair<string, object?>("error", damage.Message));
+                ("snapshot-index", index.Value),
+                ("error", damage.Message));
             throw new IOException($"the received database of snapshot {index} is damaged: {damage.Message}", damage);
         }
 
@@ -178,10 +177,10 @@ internal sealed class ReceivedDatabases(
     private void Log(LogIndex index, long bytes, TimeSpan sync, TimeSpan check) => log?.Log(
         RaftLogLevel.Information,
         "checked the database received with a snapshot",
-        new KeyValuePair<string, object?>("snapshot-index", index.Value),
-        new KeyValuePair<string, object?>("bytes", bytes),
-        new KeyValuePair<string, object?>("sync-took", sync),
-        new KeyValuePair<string, object?>("check-took", check));
+        ("snapshot-index", index.Value),
+        ("bytes", bytes),
+        ("sync-took", sync),
+        ("check-took", check));
 
     private void Forget(string temporary)
     {

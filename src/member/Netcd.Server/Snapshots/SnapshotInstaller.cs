@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
-using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Membership;
 using Netcd.Server.Shared;
@@ -26,7 +25,7 @@ internal sealed class SnapshotInstaller(
     MemberParts parts, MemberOptions options, DataLayout layout, SnapshotDirectory received, ReceivedScan scans,
     Action<Exception> failed)
 {
-    private readonly string _database = parts.State.LacksDatabase ? layout.StandInDatabase : layout.Database;
+    private readonly string _database = parts.Damage.LacksDatabase ? layout.StandInDatabase : layout.Database;
     private long _began;
     private ScannedDatabase? _scanned;
 
@@ -98,9 +97,9 @@ internal sealed class SnapshotInstaller(
         options.Log?.Log(
             RaftLogLevel.Information,
             "opened the database received with a snapshot",
-            new KeyValuePair<string, object?>("snapshot-index", index.Value),
-            new KeyValuePair<string, object?>("open-took", options.Time.GetElapsedTime(_began, wasOpened)),
-            new KeyValuePair<string, object?>("restore-took", options.Time.GetElapsedTime(wasOpened)));
+            ("snapshot-index", index.Value),
+            ("open-took", options.Time.GetElapsedTime(_began, wasOpened)),
+            ("restore-took", options.Time.GetElapsedTime(wasOpened)));
     }
 
     // Each entry that revokes tokens raises the auth revision, but may leave no other trace: `auth disable` can be

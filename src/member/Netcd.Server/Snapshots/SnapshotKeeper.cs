@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
-using Netcd.Raft;
 using Netcd.Server.Apply;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
@@ -16,7 +15,12 @@ namespace Netcd.Server.Snapshots;
 /// deleted. The applier decides, and the housekeeping loop saves and purges.
 /// </summary>
 internal sealed class SnapshotKeeper(
-    MemberCore core, BootResult boot, SnapshotDirectory snapshots, ChoreLoop housekeeper, LogPurger purger)
+    MemberCore core,
+    BootResult boot,
+    SnapshotDirectory snapshots,
+    ChoreLoop housekeeper,
+    LogPurger purger,
+    Action forcedSaved)
 {
     private readonly WriteAheadLog _log = boot.Log;
     private LogIndex _onDisk = boot.Snapshot.Metadata.Index;
@@ -51,12 +55,6 @@ internal sealed class SnapshotKeeper(
         Forced,
     }
 
-    /// <summary>Makes the applier check whether a snapshot is due, although no entry has come. Set once.</summary>
-    internal Action? Remind { get; set; }
-
-    /// <summary>Called when a forced snapshot is on disk. Set once.</summary>
-    internal Action? ForcedSaved { get; set; }
-
     /// <summary>While set, a member in quarantine saves none, because a repair needs the log. Thread safe.</summary>
     internal bool IsHeld
     {
@@ -90,7 +88,7 @@ internal sealed class SnapshotKeeper(
     {
         if (_need != Need.None)
         {
-            Remind?.Invoke();
+            Remind();
         }
     }
 
@@ -186,7 +184,7 @@ internal sealed class SnapshotKeeper(
         }
 
         _isWantedForLog = true;
-        Remind?.Invoke();
+        Remind();
         return false;
     }
 
@@ -199,7 +197,7 @@ internal sealed class SnapshotKeeper(
         if (_saved < index)
         {
             _isWantedForLog = true;
-            Remind?.Invoke();
+            Remind();
             return false;
         }
 
@@ -214,6 +212,9 @@ internal sealed class SnapshotKeeper(
         housekeeper.CheckOwner();
         purger.Purge(_log.IsShortOfSpace);
     }
+
+    // Makes the applier check whether a snapshot is due, although no entry has come.
+    private void Remind() => core.Applier.Post(new ApplierInput { IsReminder = true });
 
     private void Raise(Need need)
     {
@@ -276,9 +277,7 @@ internal sealed class SnapshotKeeper(
             ReleaseLog();
             snapshots.ReleaseDatabases(source.Index);
             core.Options.Log?.Log(
-                RaftLogLevel.Information,
-                "saved snapshot to disk",
-                new KeyValuePair<string, object?>("snapshot-index", source.Index.Value));
+                RaftLogLevel.Information, "saved snapshot to disk", ("snapshot-index", source.Index.Value));
         }
 
         // From here on, the applier may begin the next one.
@@ -286,11 +285,11 @@ internal sealed class SnapshotKeeper(
         Invariant.Check(saved != Saving.Idle, $"the save of snapshot {source.Index} ends, but has not begun");
         if (_need == Need.Forced)
         {
-            Remind?.Invoke();
+            Remind();
         }
         else if (saved == Saving.Forced)
         {
-            ForcedSaved?.Invoke();
+            forcedSaved();
         }
     }
 }

@@ -113,6 +113,9 @@ public sealed class MemberStateKeeper
     /// <summary>Whether its files may be brought up to date when it closes.</summary>
     internal bool MayWriteAtStop => Failure is null && !IsClosingDatabase;
 
+    /// <summary>The last entry that may have been applied, now or before the start; null until it is open.</summary>
+    internal LogIndex? Reached => _reactions?.Reached();
+
     internal bool IsOnlyVoter => _reactions?.IsOnlyVoter() ?? _isOnlyVoterAtStart;
 
     /// <summary>Whether it goes on with damaged records, because nobody could repair its database.</summary>

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
-using Netcd.Raft;
 using Netcd.Server.Boot;
 using Netcd.Server.Loops;
 using Netcd.Server.Shared;
@@ -24,7 +23,7 @@ internal sealed class Housekeeper : IDisposable
     private readonly LogPurger _purger;
     private readonly LogIndex _storedAtStart;
 
-    internal Housekeeper(MemberCore core, BootResult boot)
+    internal Housekeeper(MemberCore core, BootResult boot, Action forcedSnapshotSaved)
     {
         var (options, metrics) = (core.Options, core.Options.Metrics);
         (_core, _store, _log) = (core, boot.Parts.Store, boot.Log);
@@ -35,7 +34,7 @@ internal sealed class Housekeeper : IDisposable
             boot.Layout.Snapshots,
             new PhaseTimer(options.Time, metrics.SnapshotEncodeSeconds, null, metrics.SnapshotSyncSeconds));
         _purger = new LogPurger(options.Disk, boot.Layout.Wal, options.WalFilesMax);
-        Snapshots = new SnapshotKeeper(core, boot, SnapshotFiles, Loop, _purger);
+        Snapshots = new SnapshotKeeper(core, boot, SnapshotFiles, Loop, _purger, forcedSnapshotSaved);
     }
 
     internal ChoreLoop Loop { get; }

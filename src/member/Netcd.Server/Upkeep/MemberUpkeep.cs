@@ -22,7 +22,7 @@ namespace Netcd.Server.Upkeep;
 /// compares hashes. The work runs in the upkeep loop, which never waits for the disk, or on timers. Any thread may call
 /// the methods.
 /// </summary>
-internal sealed class MemberUpkeep : IDisposable
+internal sealed class MemberUpkeep : IUpkeep, IDisposable
 {
     private readonly MemberCore _core;
     private readonly RequestIntake _intake;
@@ -128,7 +128,7 @@ internal sealed class MemberUpkeep : IDisposable
         Repeat(defragmenter.CheckInterval, () => WhileServing(defragmenter.CheckAsync));
     }
 
-    internal void Ticked(ulong ticks)
+    public void Ticked(ulong ticks)
     {
         // Not the lessor's own answer: its lock may be held for long, and a tick must not wait for it.
         if (_core.Status.Leader == _core.Id)
@@ -143,15 +143,13 @@ internal sealed class MemberUpkeep : IDisposable
         }
     }
 
-    internal void LeaderFound() => Post(_publisher.Publish);
+    public void LeaderFound() => Post(_publisher.Publish);
 
-    /// <summary>A term has begun, the cluster version has changed, or a forced snapshot is saved.</summary>
-    internal void VersionsMayChange() => Post(SettleVersions);
+    public void VersionsMayChange() => Post(SettleVersions);
 
-    /// <summary>A member was added, removed or started.</summary>
-    internal void MembersChanged() => Post(AskOtherMembers);
+    public void MembersChanged() => Post(AskOtherMembers);
 
-    internal void SnapshotInstalled()
+    public void SnapshotInstalled()
     {
         Post(AskOtherMembers);
         Post(_publisher.SnapshotInstalled);

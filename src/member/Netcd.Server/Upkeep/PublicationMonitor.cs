@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 
 namespace Netcd.Server.Upkeep;
 
@@ -23,8 +22,8 @@ internal sealed class PublicationMonitor(MemberId member, TimeSpan timeout, Time
         log?.Log(
             RaftLogLevel.Warning,
             "failed to publish local member to cluster through raft",
-            new("local-member-id", member),
-            new("publish-timeout", timeout),
-            new("error", "etcdserver: request timed out"));
+            ("local-member-id", member),
+            ("publish-timeout", timeout),
+            ("error", "etcdserver: request timed out"));
     }
 }

@@ -1,4 +1,4 @@
-using Netcd.Raft;
+using Netcd.Base;
 using Netcd.Server.Apply;
 using Netcd.Server.Loops;
 using Netcd.Server.Proposals;

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 
@@ -43,17 +42,14 @@ internal static class StoredVersion
         log?.Log(
             RaftLogLevel.Information,
             "cluster version differs from storage version.",
-            new("cluster-version", clusterVersion),
-            new("storage-version", Detect(store)));
+            ("cluster-version", clusterVersion),
+            ("storage-version", Detect(store)));
         using (backend.EnterWrite())
         {
             MetaBucket.WriteStorageVersion(backend, wanted);
         }
 
-        log?.Log(
-            RaftLogLevel.Information,
-            "updated storage version",
-            new KeyValuePair<string, object?>("new-storage-version", wanted ?? Before));
+        log?.Log(RaftLogLevel.Information, "updated storage version", ("new-storage-version", wanted ?? Before));
         return true;
     }
 }

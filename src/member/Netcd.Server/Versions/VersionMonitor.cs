@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.Raft;
 using Netcd.Server.Peers;
 
 namespace Netcd.Server.Versions;
@@ -61,11 +60,11 @@ internal sealed class VersionMonitor(
                 return;
             }
 
-            Log(RaftLogLevel.Information, "the cluster has been downgraded", "cluster-version", target);
+            log?.Log(RaftLogLevel.Information, "the cluster has been downgraded", ("cluster-version", target));
             var refusal = await host.ProposeDowngradeEndAsync();
             if (refusal != Refusal.None)
             {
-                Log(RaftLogLevel.Warning, "failed to cancel downgrade", "error", refusal);
+                log?.Log(RaftLogLevel.Warning, "failed to cancel downgrade", ("error", refusal));
             }
         }
         finally
@@ -110,23 +109,22 @@ internal sealed class VersionMonitor(
     {
         if (present is { } from)
         {
-            log?.Log(
-                RaftLogLevel.Information, "updating cluster version using v3 API", new("from", from), new("to", next));
+            log?.Log(RaftLogLevel.Information, "updating cluster version using v3 API", ("from", from), ("to", next));
         }
         else
         {
-            Log(
-                RaftLogLevel.Information, "setting up initial cluster version using v3 API", "cluster-version", next);
+            log?.Log(
+                RaftLogLevel.Information, "setting up initial cluster version using v3 API", ("cluster-version", next));
         }
 
         var refusal = await host.ProposeClusterVersionAsync(next, hasEtcd34);
         if (refusal == Refusal.None)
         {
-            Log(RaftLogLevel.Information, "cluster version is updated", "cluster-version", next);
+            log?.Log(RaftLogLevel.Information, "cluster version is updated", ("cluster-version", next));
         }
         else
         {
-            Log(RaftLogLevel.Warning, "failed to update cluster version", "error", refusal);
+            log?.Log(RaftLogLevel.Warning, "failed to update cluster version", ("error", refusal));
         }
     }
 
@@ -167,14 +165,14 @@ internal sealed class VersionMonitor(
                 log?.Log(
                     RaftLogLevel.Warning,
                     "failed to parse server version of remote member",
-                    new("remote-member-id", member.Id),
-                    new("remote-member-version", versions.Server));
+                    ("remote-member-id", member.Id),
+                    ("remote-member-version", versions.Server));
             }
 
             return versions;
         }
 
-        Log(RaftLogLevel.Warning, "failed to get version", "remote-member-id", member.Id);
+        log?.Log(RaftLogLevel.Warning, "failed to get version", ("remote-member-id", member.Id));
         return null;
     }
 
@@ -190,7 +188,4 @@ internal sealed class VersionMonitor(
             return null;
         }
     }
-
-    private void Log(RaftLogLevel level, string message, string field, object value) =>
-        log?.Log(level, message, new KeyValuePair<string, object?>(field, value));
 }

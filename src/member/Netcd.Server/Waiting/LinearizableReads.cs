@@ -121,8 +121,8 @@ internal sealed class LinearizableReads(
             log?.Log(
                 RaftLogLevel.Warning,
                 "waiting for ReadIndex response took too long, retrying",
-                new("sent-request-id", _rounds[^1].Id),
-                new("retry-timeout", retryTicks * tickInterval));
+                ("sent-request-id", _rounds[^1].Id),
+                ("retry-timeout", retryTicks * tickInterval));
             _askedAt = _ticks;
             Send(node);
         }
@@ -207,7 +207,7 @@ internal sealed class LinearizableReads(
             log?.Log(
                 RaftLogLevel.Warning,
                 "timed out waiting for read index response (local node might have slow network)",
-                new KeyValuePair<string, object?>("timeout", timeoutTicks * tickInterval));
+                ("timeout", timeoutTicks * tickInterval));
         }
 
         DropAbandoned(_asked);

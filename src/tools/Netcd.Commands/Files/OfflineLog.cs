@@ -1,9 +1,8 @@
 using System.Collections;
+using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
-using Netcd.Raft;
-using Netcd.Server;
 
 namespace Netcd.Commands.Files;
 
@@ -32,7 +31,7 @@ public sealed class OfflineLog(ProgramConsole console, TimeProvider time) : IMem
 
     public bool IsEnabled(RaftLogLevel level) => level > RaftLogLevel.Debug;
 
-    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields)
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields)
     {
         if (!IsEnabled(level))
         {
@@ -55,7 +54,7 @@ public sealed class OfflineLog(ProgramConsole console, TimeProvider time) : IMem
         _ => "error",
     };
 
-    private static void Write(GoJsonWriter json, KeyValuePair<string, object?>[] fields)
+    private static void Write(GoJsonWriter json, (string Key, object? Value)[] fields)
     {
         foreach (var (name, value) in fields)
         {

@@ -1,6 +1,5 @@
+using Netcd.Base;
 using Netcd.CommandLine;
-using Netcd.Raft;
-using Netcd.Server;
 
 namespace Netcd.Commands.Files;
 
@@ -9,7 +8,7 @@ public sealed class WarningLog(ProgramConsole console) : IMemberLog
 {
     public bool IsEnabled(RaftLogLevel level) => level >= RaftLogLevel.Warning;
 
-    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields)
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields)
     {
         if (IsEnabled(level))
         {

@@ -1,5 +1,5 @@
+using Netcd.Base.GoSyntax;
 using Netcd.CommandLine;
-using Netcd.Server.Boot;
 
 namespace Netcd.Ctl.Session;
 

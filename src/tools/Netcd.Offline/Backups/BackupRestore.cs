@@ -102,8 +102,8 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
                 + $"{ServerVersion.Api}. Start that etcd on it, and lower the version with `etcdctl downgrade enable`, "
                 + $"one minor version at a time. Once /version shows {ServerVersion.Api}, netcd can replace the "
                 + "members",
-                new("storage-version", versions.Storage),
-                new("cluster-version", versions.Cluster));
+                ("storage-version", versions.Storage),
+                ("cluster-version", versions.Cluster));
         }
     }
 
@@ -114,7 +114,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         try
         {
             var advertised = EtcdUrl.ParseList(options.InitialAdvertisePeerUrls);
-            var member = new MemberOptions
+            var member = new DirectoryOptions
             {
                 Name = options.Name,
                 DataDirectory = _root,
@@ -188,13 +188,13 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         _disk.SyncDirectory(_root);
     }
 
-    private KeyValuePair<string, object?>[] Fields() =>
+    private (string Key, object? Value)[] Fields() =>
     [
-        new("path", options.BackupPath),
-        new("wal-dir", ShownWalDirectory),
-        new("data-dir", options.DataDirectory),
-        new("snap-dir", GoPath.Join(options.DataDirectory, "member/snap")),
-        new("initial-memory-map-size", options.InitialMemoryMapSize),
+        ("path", options.BackupPath),
+        ("wal-dir", ShownWalDirectory),
+        ("data-dir", options.DataDirectory),
+        ("snap-dir", GoPath.Join(options.DataDirectory, "member/snap")),
+        ("initial-memory-map-size", options.InitialMemoryMapSize),
     ];
 
     // Writes the members as the first, committed entries of the log, and a snapshot of them. The member then starts
@@ -210,7 +210,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
             // Each member gets another term, so the entries and the snapshot stay in the first: all logs must be equal.
             // The members then differ only as after failed elections, and the first leader is above a quorum of them.
             state = new HardState(RaisedTerm.Above(tools, oldTerm), MemberId.None, commit);
-            tools.Info(RaisedTerm.Advice, new KeyValuePair<string, object?>("term", state.Term.Value));
+            tools.Info(RaisedTerm.Advice, ("term", state.Term.Value));
         }
 
         var confState = new ConfState { Voters = [.. formation.Members.Select(member => member.Id)] };
@@ -274,10 +274,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            tools.Warn(
-                "failed to remove the partly restored data",
-                new KeyValuePair<string, object?>("path", Stage),
-                new KeyValuePair<string, object?>("error", problem.Message));
+            tools.Warn("failed to remove the partly restored data", ("path", Stage), ("error", problem.Message));
         }
     }
 

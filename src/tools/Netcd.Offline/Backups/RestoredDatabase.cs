@@ -112,11 +112,11 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
             members.Put(Encoding.ASCII.GetBytes(member.Id.ToString()), MemberJson.Write(member));
             tools.Info(
                 "added member",
-                new("cluster-id", formation.ClusterId.ToString("x")),
-                new("local-member-id", "0"),
-                new("added-peer-id", member.Id.ToString()),
-                new("added-peer-peer-urls", member.PeerUrls),
-                new("added-peer-is-learner", false));
+                ("cluster-id", formation.ClusterId.ToString("x")),
+                ("local-member-id", "0"),
+                ("added-peer-id", member.Id.ToString()),
+                ("added-peer-peer-urls", member.PeerUrls),
+                ("added-peer-is-learner", false));
         }
     }
 
@@ -141,10 +141,10 @@ internal sealed class RestoredDatabase(OfflineTools tools, string path)
         var bumped = latest + (long)amount;
         tools.Info(
             "bumping latest revision",
-            new("latest-revision", latest),
-            new("bump-amount", (long)amount),
-            new("new-latest-revision", bumped));
-        tools.Info("marking revision compacted", new KeyValuePair<string, object?>("revision", bumped));
+            ("latest-revision", latest),
+            ("bump-amount", (long)amount),
+            ("new-latest-revision", bumped));
+        tools.Info("marking revision compacted", ("revision", bumped));
         Span<byte> key = stackalloc byte[RevisionKey.TombstoneLengthBytes];
         var revision = key[..RevisionKey.Write(key, new Revision(bumped, 0), tombstone: false)];
         Bucket(transaction, BucketId.Key).Put(revision, []);

@@ -27,11 +27,11 @@ public static class Defragmenter
         var (sizeBytes, inUseBytes) = (database.SizeBytes, database.SizeInUseBytes);
         tools.Info(
             "defragmenting",
-            new("path", layout.Database),
-            new("current-db-size-bytes", sizeBytes),
-            new("current-db-size", HumanBytes.Format((ulong)sizeBytes)),
-            new("current-db-size-in-use-bytes", inUseBytes),
-            new("current-db-size-in-use", HumanBytes.Format((ulong)inUseBytes)));
+            ("path", layout.Database),
+            ("current-db-size-bytes", sizeBytes),
+            ("current-db-size", HumanBytes.Format((ulong)sizeBytes)),
+            ("current-db-size-in-use-bytes", inUseBytes),
+            ("current-db-size-in-use", HumanBytes.Format((ulong)inUseBytes)));
         var temporary = layout.Snapshots + "/" + Backend.TemporaryPrefix + ".0";
         try
         {
@@ -42,14 +42,14 @@ public static class Defragmenter
             tools.Disk.SyncDirectory(layout.Snapshots);
             tools.Info(
                 "finished defragmenting directory",
-                new("path", layout.Database),
-                new("current-db-size-bytes-diff", newSizeBytes - sizeBytes),
-                new("current-db-size-bytes", newSizeBytes),
-                new("current-db-size", HumanBytes.Format((ulong)newSizeBytes)),
-                new("current-db-size-in-use-bytes-diff", newInUseBytes - inUseBytes),
-                new("current-db-size-in-use-bytes", newInUseBytes),
-                new("current-db-size-in-use", HumanBytes.Format((ulong)newInUseBytes)),
-                new("took", clock.Elapsed));
+                ("path", layout.Database),
+                ("current-db-size-bytes-diff", newSizeBytes - sizeBytes),
+                ("current-db-size-bytes", newSizeBytes),
+                ("current-db-size", HumanBytes.Format((ulong)newSizeBytes)),
+                ("current-db-size-in-use-bytes-diff", newInUseBytes - inUseBytes),
+                ("current-db-size-in-use-bytes", newInUseBytes),
+                ("current-db-size-in-use", HumanBytes.Format((ulong)newInUseBytes)),
+                ("took", clock.Elapsed));
         }
         catch (CorruptionException corruption)
         {

@@ -17,7 +17,7 @@ public static class HashReader
     /// The file is missing, damaged or in use, or the revision is compacted or does not exist yet.
     /// </exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static KeyValueHash Read(OfflineTools tools, string path, long revision)
+    public static FileKeyHash Read(OfflineTools tools, string path, long revision)
     {
         DataFile.Require(tools.Disk, path);
         using var database = DataFile.Open(tools, path, new BboltOptions { ReadOnly = true });
@@ -26,7 +26,7 @@ public static class HashReader
             using var transaction = database.BeginRead();
             return FileHash.Read(transaction, revision, out var hash) switch
             {
-                StoreStatus.Ok => hash,
+                StoreStatus.Ok => new FileKeyHash(hash.Hash, hash.Revision, hash.CompactRevision),
                 StoreStatus.Compacted => throw new OfflineException(
                     "mvcc: required revision has been compacted"),
                 _ => throw new OfflineException("mvcc: required revision is a future revision"),
@@ -38,3 +38,6 @@ public static class HashReader
         }
     }
 }
+
+/// <summary>The hash of the keys in a file, from its last compaction up to a revision.</summary>
+public readonly record struct FileKeyHash(uint Hash, long Revision, long CompactRevision);

@@ -52,8 +52,7 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
 
         if (current == target.Release)
         {
-            tools.Info(
-                "storage version up-to-date", new KeyValuePair<string, object?>("storage-version", target.ToString()));
+            tools.Info("storage version up-to-date", ("storage-version", target.ToString()));
             return;
         }
 
@@ -61,9 +60,7 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
         if (Refusal(current, needed) is not { } refusal)
         {
             Write(database, target.Release);
-            tools.Info(
-                "updated storage version",
-                new KeyValuePair<string, object?>("new-storage-version", target.Release.ToString()));
+            tools.Info("updated storage version", ("new-storage-version", target.Release.ToString()));
             return;
         }
 
@@ -72,7 +69,7 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
             throw new OfflineException(refusal);
         }
 
-        tools.Info("normal migrate failed, trying with force", new KeyValuePair<string, object?>("error", refusal));
+        tools.Info("normal migrate failed, trying with force", ("error", refusal));
         Write(database, target.Release);
         if (target.Release < Versioned)
         {
@@ -80,9 +77,7 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
         }
         else
         {
-            tools.Warn(
-                "forcefully set storage version",
-                new KeyValuePair<string, object?>("storage-version", target.ToString()));
+            tools.Warn("forcefully set storage version", ("storage-version", target.ToString()));
         }
     }
 
@@ -115,8 +110,8 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
         {
             tools.Error(
                 "Changing major storage version is not supported",
-                new("storage-version", current.ToString()),
-                new("target-storage-version", target.Release.ToString()));
+                ("storage-version", current.ToString()),
+                ("target-storage-version", target.Release.ToString()));
             return "cannot create migration plan: changing major storage version is not supported";
         }
 
@@ -170,7 +165,7 @@ public sealed class StorageMigration(OfflineTools tools, string dataDirectory, M
         }
         catch (Exception problem) when (problem is OfflineException or CorruptionException)
         {
-            tools.Error("Failed to finalize config", new KeyValuePair<string, object?>("error", problem.Message));
+            tools.Error("Failed to finalize config", ("error", problem.Message));
             throw new OfflineException($"failed to read wal: {problem.Message}", problem);
         }
     }

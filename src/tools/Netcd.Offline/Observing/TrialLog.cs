@@ -1,5 +1,4 @@
-using Netcd.Raft;
-using Netcd.Server;
+using Netcd.Base;
 using Netcd.Server.Opening;
 
 namespace Netcd.Offline.Observing;
@@ -23,7 +22,7 @@ internal sealed class TrialLog : IMemberLog
 
     public bool IsEnabled(RaftLogLevel level) => level > RaftLogLevel.Debug;
 
-    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields)
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields)
     {
         switch (message)
         {
@@ -48,6 +47,6 @@ internal sealed class TrialLog : IMemberLog
         }
     }
 
-    private static string Field(ReadOnlySpan<KeyValuePair<string, object?>> fields, string name) =>
+    private static string Field(ReadOnlySpan<(string Key, object? Value)> fields, string name) =>
         $"{fields.ToArray().Single(field => field.Key == name).Value}";
 }

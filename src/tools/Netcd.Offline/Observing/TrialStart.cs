@@ -2,11 +2,9 @@ using Netcd.Base;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Stopped;
 using Netcd.Offline.Reading;
-using Netcd.Server;
 using Netcd.Server.Boot;
 using Netcd.Server.Opening;
 using Netcd.Server.Requests;
-using Netcd.Store.Storage;
 using Netcd.Wal;
 
 namespace Netcd.Offline.Observing;
@@ -37,17 +35,12 @@ internal static class TrialStart
         var layout = new DataLayout(seen.DataDirectory, seen.WalDirectory);
         var log = new TrialLog();
         using var disk = new TrialDisk((done, total) => progress?.Invoke("loading the database", done, total));
-        var options = new MemberOptions
+        var options = DirectoryOptions.ForCopy(disk, layout) with
         {
-            Name = string.Empty,
-            DataDirectory = seen.DataDirectory,
             WalDirectory = seen.WalDirectory,
             IsNewCluster = false,
             DropsV2Keys = dropsV2Keys,
-            Disk = disk,
             Log = log,
-            QuotaBytes = -1,
-            Backend = new BackendOptions { NoSync = true },
         };
         try
         {
@@ -78,7 +71,7 @@ internal static class TrialStart
         };
     }
 
-    private static DirectoryObservations Start(DirectoryObservations seen, MemberOptions options, DataLayout layout)
+    private static DirectoryObservations Start(DirectoryObservations seen, DirectoryOptions options, DataLayout layout)
     {
         layout.Prepare(options.Disk);
         if (!WriteAheadLog.Exists(options.Disk, layout.Wal))

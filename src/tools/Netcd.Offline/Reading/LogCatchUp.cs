@@ -13,7 +13,7 @@ namespace Netcd.Offline.Reading;
 /// <param name="self">The member's id.</param>
 internal sealed class LogCatchUp(MemberParts parts, MemberId self)
 {
-    private readonly EntryApplier _entries = new(parts, watch: null, lastAtStart: new LogIndex(ulong.MaxValue));
+    private readonly EntryApplier _entries = new(parts, reports: null, lastAtStart: new LogIndex(ulong.MaxValue));
 
     /// <summary>
     /// Whether an entry's data is needed, because the entry has not been applied yet or may have changed the members.

@@ -42,15 +42,7 @@ internal static class StoppedMember
     /// <summary>Applies the log to the database on any disk. The log is only read, and nothing is synced.</summary>
     internal static MemberParts CatchUp(IDisk disk, DataLayout layout, bool withUncommitted, out int uncommitted)
     {
-        var options = new MemberOptions
-        {
-            Name = string.Empty,
-            DataDirectory = layout.Root,
-            WalDirectory = layout.Wal,
-            Disk = disk,
-            QuotaBytes = -1,
-            Backend = new BackendOptions { NoSync = true },
-        };
+        var options = DirectoryOptions.ForCopy(disk, layout);
         var snapshots = new SnapshotDirectory(disk, layout.Snapshots);
         var start = StateRecovery.FindStart(options, layout, snapshots);
         var damage = QuarantineStart.LoadOutside(options, layout);
@@ -69,13 +61,13 @@ internal static class StoppedMember
     }
 
     private static (DatabaseOutline Outline, Backend Backend) OpenDatabase(
-        MemberOptions options, DataLayout layout, DamageKeeper damage, SnapshotDirectory snapshots, Snapshot snapshot)
+        DirectoryOptions options, DataLayout layout, DamageKeeper damage, SnapshotDirectory files, Snapshot snapshot)
     {
         try
         {
             // The callback does nothing, because a failed commit also throws, and there is no server to stop.
             var recovery = new DatabaseRecovery(options, layout, damage, static _ => { });
-            return (recovery.Examine(snapshots, snapshot), recovery.Open(snapshots, snapshot));
+            return (recovery.Examine(files, snapshot), recovery.Open(files, snapshot));
         }
         catch (CorruptionException corruption)
         {
@@ -84,7 +76,7 @@ internal static class StoppedMember
     }
 
     private static MemberParts CatchUp(
-        MemberOptions options,
+        DirectoryOptions options,
         DataLayout layout,
         StartingPoint start,
         (DatabaseOutline Outline, Backend Backend, DamageKeeper Damage) opened,

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.Base.GoSyntax;
 using Netcd.Base.Records;
 using Netcd.Disk;
 using Netcd.Doctor.Observed;

@@ -52,7 +52,7 @@ public sealed record SurvivorFiles(SurvivorLog Log, bool IsAlone, bool IsInterru
     {
         var snapshots = new SnapshotDirectory(disk, layout.Snapshots);
         var start = StartingPoint.Find(disk, layout.Wal, layout.Database, snapshots, static _ => { });
-        var options = new MemberOptions { Name = string.Empty, DataDirectory = layout.Root, Disk = disk };
+        var options = new DirectoryOptions { DataDirectory = layout.Root, Disk = disk };
         var damage = QuarantineStart.LoadOutside(options, layout);
         var recovery = new DatabaseRecovery(options, layout, damage, static _ => { });
         var database = recovery.Examine(snapshots, start.Snapshot);

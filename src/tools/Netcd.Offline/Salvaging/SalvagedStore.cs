@@ -31,14 +31,8 @@ internal sealed class SalvagedStore : IDisposable
     internal SalvagedStore(SalvageWork work, MemberRemains remains, string path)
     {
         _work = work;
-        var options = new MemberOptions
-        {
-            Name = string.Empty,
-            DataDirectory = remains.Layout.Root,
-            Disk = work.Tools.Disk,
-            QuotaBytes = -1,
-            Backend = new BackendOptions { NoSync = true, QuotaBytes = -1 },
-        };
+        var options = DirectoryOptions.ForCopy(work.Tools.Disk, remains.Layout);
+        options = options with { Backend = options.Backend with { QuotaBytes = -1 } };
 
         // The mark names the entries that the member has refused. Only damage in the new file would change it.
         var damage = new DamageKeeper(options, remains.Layout, new MemberStateKeeper());

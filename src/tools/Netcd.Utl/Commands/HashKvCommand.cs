@@ -3,7 +3,6 @@ using Netcd.CommandLine;
 using Netcd.CommandLine.Output;
 using Netcd.Commands.Files;
 using Netcd.Offline.Maintenance;
-using Netcd.Store.Mvcc;
 using Netcd.Utl.Output;
 
 namespace Netcd.Utl.Commands;
@@ -33,7 +32,7 @@ internal static class HashKvCommand
         return command;
     }
 
-    private static void Print(ProgramConsole console, OutputFormat format, KeyValueHash hash)
+    private static void Print(ProgramConsole console, OutputFormat format, FileKeyHash hash)
     {
         string[] cells =
         [

@@ -19,7 +19,7 @@ internal sealed class LoneNode
         RaftOptions? options = null,
         int id = 1,
         ulong seed = 1,
-        IRaftLogger? logger = null)
+        IMemberLog? logger = null)
     {
         var state = new ConfState { Voters = [.. Enumerable.Range(1, voters).Select(i => new MemberId((ulong)i))] };
         Storage = new LoneStorage(Memory, state);

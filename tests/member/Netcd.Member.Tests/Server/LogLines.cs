@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Netcd.Raft;
+using Netcd.Base;
 
 namespace Netcd.Server.Tests;
 
@@ -13,8 +13,8 @@ internal sealed class LogLines : IMemberLog
 
     public bool IsEnabled(RaftLogLevel level) => true;
 
-    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields) =>
-        _lines.Enqueue((message, new(fields.ToArray(), StringComparer.Ordinal)));
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields) =>
+        _lines.Enqueue((message, fields.ToArray().ToDictionary(StringComparer.Ordinal)));
 
     internal bool Has(string message) => _lines.Any(line => line.Message == message);
 

@@ -58,11 +58,7 @@ internal sealed class PasswordService
 
     /// <summary>Logs a rejected login.</summary>
     public void Refused(ReadOnlySpan<byte> name, string error) => StructuredLog.Write(
-        _logger,
-        LogLevel.Warning,
-        "invalid authentication was requested",
-        new("user", Shown(name)),
-        new("error", error));
+        _logger, LogLevel.Warning, "invalid authentication was requested", ("user", Shown(name)), ("error", error));
 
     private bool TryRun(object sender, Action<Exception> failed, Action work) => _workers.TryRun(sender, () =>
     {
@@ -95,11 +91,7 @@ internal sealed class PasswordService
 
         if (!isRight)
         {
-            StructuredLog.Write(
-                _logger,
-                LogLevel.Information,
-                "invalid password",
-                new KeyValuePair<string, object?>("user-name", Shown(user.Name)));
+            StructuredLog.Write(_logger, LogLevel.Information, "invalid password", ("user-name", Shown(user.Name)));
         }
 
         return isRight;

@@ -161,7 +161,7 @@ internal sealed class GuessedReplay
     {
         _writes.Clear();
         _compared.Clear();
-        var isAllowed = IsAllowed(request) && !_parts.Damage.Mark.Refused.Contains(Keys.Index);
+        var isAllowed = IsAllowed(request) && !_parts.Damage.IsRefused(Keys.Index);
         var transaction = _parts.Store.BeginWrite();
         Decide(
             new WriteView(transaction),

@@ -1,8 +1,8 @@
 using Netcd.Api.Cluster;
+using Netcd.Base.GoSyntax;
 using Netcd.Daemon;
 using Netcd.Daemon.Serving;
 using Netcd.Peer.Connections;
-using Netcd.Server.Boot;
 
 namespace Netcd.Api.Tests.Cluster;
 

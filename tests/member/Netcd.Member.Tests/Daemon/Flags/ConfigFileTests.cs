@@ -1,5 +1,5 @@
+using Netcd.Base.GoSyntax;
 using Netcd.Daemon.Flags;
-using Netcd.Server.Boot;
 
 namespace Netcd.Daemon.Tests.Flags;
 

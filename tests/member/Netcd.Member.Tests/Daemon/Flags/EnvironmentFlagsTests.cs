@@ -1,6 +1,6 @@
 using System.Collections;
+using Netcd.Base.GoSyntax;
 using Netcd.Daemon.Flags;
-using Netcd.Server.Boot;
 
 namespace Netcd.Daemon.Tests.Flags;
 

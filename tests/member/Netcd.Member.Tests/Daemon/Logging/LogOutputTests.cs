@@ -1,6 +1,6 @@
 using System.Buffers;
+using Netcd.Base.GoSyntax;
 using Netcd.Daemon.Logging;
-using Netcd.Server.Boot;
 
 namespace Netcd.Daemon.Tests.Logging;
 

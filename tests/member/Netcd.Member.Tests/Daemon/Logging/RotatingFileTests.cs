@@ -1,7 +1,7 @@
 using System.IO.Compression;
+using Netcd.Base.GoSyntax;
 using Netcd.Daemon.Logging;
 using Netcd.Disk;
-using Netcd.Server.Boot;
 using Netcd.TestKit;
 
 namespace Netcd.Daemon.Tests.Logging;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using Netcd.Base.GoSyntax;
 using Netcd.Peer.Connections;
-using Netcd.Server.Boot;
 
 namespace Netcd.Peer.Tests.Connections;
 

@@ -7,7 +7,7 @@ using Netcd.Raft.Messages;
 namespace Netcd.Raft.Tests.RandomRun;
 
 /// <summary>One member: a node, its disk, and the pending work of its log writer and applier.</summary>
-internal sealed class RandomMember : IRaftLogger, IEntrySource
+internal sealed class RandomMember : IMemberLog, IEntrySource
 {
     private readonly RaftOptions _options;
     private readonly Prng _random;
@@ -242,7 +242,7 @@ internal sealed class RandomMember : IRaftLogger, IEntrySource
     public bool IsEnabled(RaftLogLevel level) => level >= RaftLogLevel.Error;
 
     /// <summary>Members of a healthy cluster log no errors.</summary>
-    public void Log(RaftLogLevel level, string message) => ClusterHistory.Require(false, message);
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields) => ClusterHistory.Require(false, message);
 
     /// <summary>Checks the properties that this member must have after every step.</summary>
     public void Check()

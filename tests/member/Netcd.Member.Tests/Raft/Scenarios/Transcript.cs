@@ -1,9 +1,10 @@
 using System.Text;
+using Netcd.Base;
 
 namespace Netcd.Raft.Tests.Scenarios;
 
 /// <summary>The output of a command, including the members' log lines.</summary>
-internal sealed class Transcript : IRaftLogger
+internal sealed class Transcript : IMemberLog
 {
     private static readonly string[] LevelNames = ["DEBUG", "INFO", "WARN", "ERROR"];
 
@@ -21,7 +22,7 @@ internal sealed class Transcript : IRaftLogger
 
     public bool IsEnabled(RaftLogLevel level) => Level <= (int)level;
 
-    public void Log(RaftLogLevel level, string message) => Write($"{LevelNames[(int)level]} {message}\n");
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields) => Write($"{LevelNames[(int)level]} {message}\n");
 
     public void Write(string text)
     {

@@ -1,5 +1,4 @@
-using Netcd.Raft;
-using Netcd.Server;
+using Netcd.Base;
 
 namespace Netcd.Offline.Tests.Support;
 
@@ -12,7 +11,7 @@ internal sealed class RecordedLog : IMemberLog
 
     public bool IsEnabled(RaftLogLevel level) => true;
 
-    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<KeyValuePair<string, object?>> fields)
+    public void Log(RaftLogLevel level, string message, params ReadOnlySpan<(string Key, object? Value)> fields)
     {
         var line = message;
         foreach (var (name, value) in fields)

@@ -1,6 +1,4 @@
-using Netcd.Base.GoSyntax;
-
-namespace Netcd.Server.Boot;
+namespace Netcd.Base.GoSyntax;
 
 /// <summary>
 /// A listen or advertise URL. Accepts only what etcd allows: http or https with host and port, or unix or unixs with
