@@ -96,34 +96,27 @@ public sealed partial class ArchitectureTests
         const string Server = "src/member/Netcd.Server/";
         string[] allowed =
         [
-            // They create it, and hand it out.
-            "Boot/", "Member.cs", "IMember.cs", "Shared/MemberParts.cs", "Damage/QuarantineStart.cs",
-            "Damage/StandInDatabase.cs", "Upkeep/MemberUpkeep.cs",
+            // They hand it out.
+            "Member.cs", "IMember.cs", "Jobs/Upkeep/MemberUpkeep.cs",
 
             // The applier's side.
-            "Apply/", "Auth/AuthApplier.cs", "KeyValues/", "Loops/Applier.cs", "Loops/EffectHandler.cs",
-            "Membership/ClusterState.cs", "Membership/MembershipCorrection.cs", "Membership/MembershipStore.cs",
-            "Snapshots/SnapshotInstaller.cs", "Snapshots/SnapshotRequests.cs",
+            "Loops/Applying/", "Loops/Snapshots/SnapshotInstaller.cs", "Loops/Snapshots/SnapshotRequests.cs",
 
             // They defragment, commit, confirm the seal, or write the storage version.
-            "Defragmenting/Defragmentation.cs", "Defragmenting/MemberDefragmenter.cs", "Compaction/StoreLog.cs",
-            "Snapshots/SnapshotKeeper.cs", "Damage/DatabaseSource.cs", "Damage/HashComparison.cs",
-            "Upkeep/Housekeeper.cs", "Versions/StoredVersion.cs",
-
-            // It only reads the size of the file.
-            "Quota.cs",
+            "Jobs/Defragmenting/Defragmentation.cs", "Jobs/Defragmenting/MemberDefragmenter.cs", "Jobs/Compaction/StoreLog.cs",
+            "Loops/Snapshots/SnapshotKeeper.cs", "Loops/Snapshots/Housekeeper.cs", "Jobs/Damage/DatabaseSource.cs", "Jobs/Damage/HashComparison.cs",
 
             // It only takes the log.
-            "Loops/RaftNodes.cs",
+            "Loops/Consensus/RaftNodes.cs",
 
             // They only count keys, and evaluate comparisons.
-            "KeyLimits/",
+            "Jobs/KeyLimits/",
 
             // It only waits for compactions, and notices another backend.
-            "Erasing/MemberEraser.cs",
+            "Jobs/Erasing/MemberEraser.cs",
 
             // Its constructor takes the views from the result of the start. The last assertion checks the rest.
-            "Shared/MemberCore.cs",
+            "Loops/Shared/MemberCore.cs",
         ];
 
         Assert.Empty(
@@ -131,7 +124,7 @@ public sealed partial class ArchitectureTests
             where file.StartsWith(Server, StringComparison.Ordinal) && WritableStore().IsMatch(Checkout.Text(file))
             where !allowed.Any(path => file.StartsWith(Server + path, StringComparison.Ordinal))
             select file);
-        Assert.DoesNotMatch(WritableStore(), Checkout.Text(Server + "Shared/MemberCore.cs").Replace("BootResult boot)", "", StringComparison.Ordinal));
+        Assert.DoesNotMatch(WritableStore(), Checkout.Text(Server + "Loops/Shared/MemberCore.cs").Replace("BootResult boot)", "", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Netcd.Daemon;
 using Netcd.Daemon.Flags;
 using Netcd.Daemon.Logging;
 using Netcd.Server;
+using Netcd.Server.Loops;
 
 namespace Netcd.Testing;
 

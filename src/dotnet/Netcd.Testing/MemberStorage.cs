@@ -1,5 +1,5 @@
 using Netcd.Disk;
-using Netcd.Server;
+using Netcd.Server.Loops;
 
 namespace Netcd.Testing;
 

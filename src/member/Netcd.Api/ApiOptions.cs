@@ -1,7 +1,8 @@
 using Netcd.Api.Auditing;
 using Netcd.Base;
 using Netcd.Grpc.Server.Usage;
-using Netcd.Server.KeyLimits;
+using Netcd.Server.Jobs.KeyLimits;
+using Netcd.Server.Loops.Peers;
 using Netcd.Store.Auth.Passwords;
 
 namespace Netcd.Api;
@@ -68,7 +69,7 @@ public sealed record ApiOptions
     public KeyLimitSource? KeyLimits { get; init; }
 
     /// <summary>Returns how the member gets on with the others.</summary>
-    public Func<IReadOnlyList<Server.Peers.PeerContact>> Peers { get; init; } = static () => [];
+    public Func<IReadOnlyList<PeerContact>> Peers { get; init; } = static () => [];
 
     /// <summary>The connections of the listeners for clients.</summary>
     public OpenConnections Connections { get; init; } = new();

@@ -7,6 +7,7 @@ using Netcd.Daemon.Serving;
 using Netcd.Grpc.Server;
 using Netcd.Peer;
 using Netcd.Server;
+using Netcd.Server.Loops;
 using Netcd.Tls.Dialing;
 using Netcd.Tls.Files;
 using Netcd.Tls.Serving;

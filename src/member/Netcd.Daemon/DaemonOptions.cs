@@ -2,7 +2,7 @@ using System.Security.Authentication;
 using Netcd.Base;
 using Netcd.Daemon.Flags;
 using Netcd.Daemon.Logging;
-using Netcd.Server.Defragmenting;
+using Netcd.Server.Loops;
 using Netcd.Tls.Serving;
 
 namespace Netcd.Daemon;

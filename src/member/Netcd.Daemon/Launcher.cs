@@ -7,7 +7,7 @@ using Netcd.Daemon.Logging;
 using Netcd.Daemon.Process;
 using Netcd.Daemon.Serving;
 using Netcd.Native.Processes;
-using Netcd.Server.Damage;
+using Netcd.State.Directory.Damage;
 
 namespace Netcd.Daemon;
 

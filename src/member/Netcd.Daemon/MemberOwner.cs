@@ -1,4 +1,5 @@
 using Netcd.Server;
+using Netcd.Server.Loops;
 
 namespace Netcd.Daemon;
 

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer;
 

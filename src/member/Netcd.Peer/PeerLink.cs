@@ -5,7 +5,7 @@ using Netcd.Peer.Pipeline;
 using Netcd.Peer.Snapshots;
 using Netcd.Peer.Streams;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer;
 

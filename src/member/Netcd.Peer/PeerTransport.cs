@@ -7,7 +7,7 @@ using Netcd.Peer.Routes;
 using Netcd.Peer.Streams;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer;
 

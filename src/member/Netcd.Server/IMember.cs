@@ -1,13 +1,19 @@
 using Netcd.Base;
 using Netcd.Scheduling;
-using Netcd.Server.Auth;
-using Netcd.Server.Changes;
-using Netcd.Server.Damage;
-using Netcd.Server.Defragmenting;
-using Netcd.Server.Erasing;
-using Netcd.Server.Peers;
-using Netcd.Server.Requests;
-using Netcd.Server.States;
+using Netcd.Server.Jobs.Changes;
+using Netcd.Server.Jobs.Defragmenting;
+using Netcd.Server.Jobs.Erasing;
+using Netcd.Server.Jobs.Upkeep;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Leading;
+using Netcd.Server.Loops.Peers;
+using Netcd.Server.Loops.Shared;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.States;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Auth;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
@@ -121,11 +127,7 @@ public interface IMember
     /// <summary>Whether every member is known to read entries with strings that are not UTF-8.</summary>
     Task<bool> MayLogAnyNameAsync();
 
-    /// <summary>
-    /// Registers a callback for the thread that calls waiters. It is called after the last one of a batch, and at the
-    /// latest before the thread waits for more work; the API then sends the answers that it has collected. Several
-    /// callbacks may be registered before the member starts.
-    /// </summary>
+    /// <inheritdoc cref="MemberCore.OnBatchAnswered"/>
     void OnBatchAnswered(Action flush);
 
     /// <summary>Returns a new id for a proposal, which is never 0 and unique in the cluster.</summary>
@@ -169,15 +171,7 @@ public interface IMember
     /// </summary>
     ValueTask<PeerLeaseTimes> LeaseTimesAsync(LeaseId lease, bool withKeys, CancellationToken cancellation);
 
-    /// <summary>
-    /// Transfers leadership to <paramref name="target"/> and waits until it leads; completes at once if that is this
-    /// member. Only for the leader.
-    /// </summary>
-    /// <param name="target">The id of a voter.</param>
-    /// <param name="cancellation">
-    /// Ends the wait with <see cref="Refusal.TimeoutLeaderTransfer"/>. If it can never be cancelled, the member's
-    /// request timeout applies.
-    /// </param>
+    /// <inheritdoc cref="LeaderTransfer.MoveAsync"/>
     Task<Refusal> MoveLeaderAsync(MemberId target, CancellationToken cancellation);
 
     /// <summary>Returns Raft's state as JSON, in etcd's readable form; null while the member is stopping.</summary>

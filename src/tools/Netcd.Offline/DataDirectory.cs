@@ -1,6 +1,6 @@
 using Netcd.Base.GoSyntax;
 using Netcd.Disk;
-using Netcd.Server.Boot;
+using Netcd.State.Directory.Boot;
 using Netcd.Wal.Snapshots;
 
 namespace Netcd.Offline;

@@ -4,7 +4,7 @@ using Netcd.Base.Protobuf;
 using Netcd.Proto.EtcdServer;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 using Netcd.Store.Schema;
 

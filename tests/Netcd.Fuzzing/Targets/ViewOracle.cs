@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Netcd.Api.Requests;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 using static Netcd.Fuzzing.FuzzTarget;
 
 namespace Netcd.Fuzzing.Targets;

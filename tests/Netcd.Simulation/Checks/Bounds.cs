@@ -1,6 +1,6 @@
 using Netcd.Peer;
 using Netcd.Peer.Streams;
-using Netcd.Server;
+using Netcd.Server.Loops;
 using Netcd.Simulation.Cluster;
 
 namespace Netcd.Simulation.Checks;

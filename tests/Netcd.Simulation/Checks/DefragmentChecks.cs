@@ -1,5 +1,7 @@
 using Netcd.Base;
-using Netcd.Server.Defragmenting;
+using Netcd.Server.Jobs.Defragmenting;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Peers;
 using Netcd.Simulation.Cluster;
 
 namespace Netcd.Simulation.Checks;

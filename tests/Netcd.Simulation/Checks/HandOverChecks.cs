@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Raft;
-using Netcd.Server.Leading;
+using Netcd.Server.Loops.Leading;
 using Netcd.Simulation.Cluster;
 
 namespace Netcd.Simulation.Checks;

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using Netcd.Base;
 using Netcd.Bbolt;
-using Netcd.Server;
-using Netcd.Server.Membership;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
 using Netcd.Store.Checksums;
 using Netcd.Store.Storage;
 

@@ -1,8 +1,8 @@
 using Netcd.Base.Records;
-using Netcd.Server.States;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Running;
+using Netcd.State.Directory.States;
 
 namespace Netcd.Simulation.Checks;
 

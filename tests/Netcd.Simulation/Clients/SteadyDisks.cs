@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Netcd.Base;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server.Leading;
+using Netcd.Server.Loops.Leading;
 using Netcd.Simulation.Clients.Operations;
 using Netcd.Simulation.Clients.Transport;
 using Netcd.Simulation.Cluster;

@@ -1,7 +1,7 @@
 using Netcd.Base;
-using Netcd.Server;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Running;
+using Netcd.State.Directory.Flags;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Simulation.Cluster;

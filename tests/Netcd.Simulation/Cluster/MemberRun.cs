@@ -4,11 +4,15 @@ using Netcd.Api.Auditing;
 using Netcd.Base;
 using Netcd.Peer;
 using Netcd.Server;
-using Netcd.Server.Boot;
-using Netcd.Server.KeyLimits;
+using Netcd.Server.Jobs.Joining;
+using Netcd.Server.Jobs.KeyLimits;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Peers;
 using Netcd.Simulation.Faults;
 using Netcd.Simulation.Network;
 using Netcd.Simulation.Running;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 using Netcd.Web.Metrics;
@@ -70,7 +74,7 @@ internal sealed class MemberRun : IAccessLogOutput
     public PeerTransport Transport { get; }
 
     /// <summary>The member as its transport sees it, and the time of its start; null before that.</summary>
-    public (Server.Peers.IPeerHost Peer, long Since)? Host { get; set; }
+    public (IPeerHost Peer, long Since)? Host { get; set; }
 
     public ApplierLoad Load { get; } = new();
 

@@ -2,8 +2,9 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
-using Netcd.Server;
 using Netcd.Simulation.Running;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Simulation.Cluster;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Netcd.Base;
-using Netcd.Server.Membership;
+using Netcd.State.Directory.Boot;
 
 namespace Netcd.Simulation.Cluster;
 

@@ -1,10 +1,11 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
-using Netcd.Server.Damage;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.Files;
 using Netcd.Store.Storage;
 using Netcd.Wal;
 using static Netcd.Simulation.Faults.DatabaseFiles;

@@ -1,9 +1,9 @@
 using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Disk;
-using Netcd.Server.Boot;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
+using Netcd.State.Directory.Files;
 using Netcd.Store.Checksums;
 using Netcd.Store.Ranges;
 using Netcd.Store.Schema;

@@ -1,9 +1,9 @@
 using Netcd.Base;
-using Netcd.Server;
-using Netcd.Server.Defragmenting;
+using Netcd.Server.Loops.Peers;
 using Netcd.Simulation.Checks;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
+using Netcd.State.Machine;
 using static Netcd.Simulation.Faults.DatabaseFiles;
 
 namespace Netcd.Simulation.Faults;

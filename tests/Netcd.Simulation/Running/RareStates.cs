@@ -1,4 +1,4 @@
-using Netcd.Server.States;
+using Netcd.State.Directory.States;
 
 namespace Netcd.Simulation.Running;
 

@@ -1,8 +1,5 @@
 using Netcd.Base;
-using Netcd.Server;
-using Netcd.Server.Compaction;
-using Netcd.Server.Corruption;
-using Netcd.Server.Defragmenting;
+using Netcd.Server.Loops;
 using Netcd.Simulation.Faults;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;

@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Server;
+using Netcd.Server.Loops;
 using Netcd.Simulation.Faults;
 
 namespace Netcd.Simulation.Running;

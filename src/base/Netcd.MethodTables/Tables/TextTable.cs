@@ -9,7 +9,7 @@ internal static class TextTable
     {
         var messages = schema.WithParts([schema.Get("etcdserverpb", "InternalRaftRequest")]);
         return $$"""
-            namespace Netcd.Server.SlowRequests;
+            namespace Netcd.Server.Loops.SlowRequests;
 
             /// <summary>The fields of InternalRaftRequest and its parts, except in a nested transaction.</summary>
             internal static class EntryFields

@@ -1,8 +1,9 @@
 using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Server;
-using Netcd.Server.Auth;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Auth;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 
 namespace Netcd.Api.Access;

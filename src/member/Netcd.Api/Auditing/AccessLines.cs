@@ -6,7 +6,7 @@ using System.Text;
 using Netcd.Api.Clients;
 using Netcd.Base;
 using Netcd.Grpc.Counting;
-using Netcd.Server.Observing;
+using Netcd.State.Machine.KeyValues;
 
 namespace Netcd.Api.Auditing;
 

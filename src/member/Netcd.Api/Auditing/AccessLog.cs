@@ -3,8 +3,8 @@ using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Server;
-using Netcd.Server.Observing;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 
 namespace Netcd.Api.Auditing;

@@ -1,8 +1,8 @@
 using System.Text;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Auditing;
 

@@ -3,8 +3,8 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 
 namespace Netcd.Api.Auth;

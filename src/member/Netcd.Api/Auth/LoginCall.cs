@@ -4,8 +4,9 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 
 namespace Netcd.Api.Auth;

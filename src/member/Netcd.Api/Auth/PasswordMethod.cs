@@ -5,8 +5,8 @@ using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 using Netcd.Store.Auth.Passwords;
 

@@ -12,8 +12,10 @@ using Netcd.Grpc.Counting;
 using Netcd.Grpc.Server;
 using Netcd.Scheduling;
 using Netcd.Server;
-using Netcd.Server.Auth;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Auth;
+using Netcd.State.Machine.Requests;
 using Netcd.Web.Metrics;
 
 namespace Netcd.Api.Calls;

@@ -4,7 +4,7 @@ using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
 using Netcd.Grpc.Counting;
-using Netcd.Server;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Calls;
 

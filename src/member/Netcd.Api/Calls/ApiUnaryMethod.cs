@@ -9,8 +9,8 @@ using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Scheduling;
-using Netcd.Server;
-using Netcd.Server.KeyValues;
+using Netcd.State.Machine;
+using Netcd.State.Machine.KeyValues;
 
 namespace Netcd.Api.Calls;
 

@@ -1,7 +1,7 @@
 using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Grpc.Server.Calls;
-using Netcd.Server;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Calls;
 

@@ -1,6 +1,7 @@
 using Netcd.Api.Errors;
 using Netcd.Grpc;
-using Netcd.Server;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Calls;
 

@@ -2,10 +2,11 @@ using Netcd.Api.Access;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.Auth;
-using Netcd.Server.KeyLimits;
-using Netcd.Server.Requests;
+using Netcd.Server.Jobs.KeyLimits;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Auth;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Calls;
 

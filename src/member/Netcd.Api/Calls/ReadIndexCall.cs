@@ -1,5 +1,6 @@
 using Netcd.Grpc;
-using Netcd.Server;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Calls;
 

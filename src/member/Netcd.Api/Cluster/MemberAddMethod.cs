@@ -5,7 +5,8 @@ using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Cluster;
 

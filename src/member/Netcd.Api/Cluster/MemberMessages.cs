@@ -1,4 +1,4 @@
-using Netcd.Server;
+using Netcd.State.Machine;
 using Member = Netcd.Proto.EtcdServer.Member;
 
 namespace Netcd.Api.Cluster;

@@ -4,7 +4,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Api.Cluster;
 

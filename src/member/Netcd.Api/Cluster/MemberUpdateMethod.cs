@@ -4,7 +4,8 @@ using Netcd.Api.Calls;
 using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Cluster;
 

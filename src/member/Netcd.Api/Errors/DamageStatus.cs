@@ -1,7 +1,8 @@
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Server;
-using Netcd.Server.Damage;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Machine;
 using Netcd.Store.Checksums;
 
 namespace Netcd.Api.Errors;

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.SlowRequests;
+using Netcd.Server.Loops.SlowRequests;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Errors;
 

@@ -6,7 +6,7 @@ using Netcd.Base.Metrics;
 using Netcd.Grpc;
 using Netcd.Scheduling;
 using Netcd.Server;
-using Netcd.Server.KeyLimits;
+using Netcd.Server.Jobs.KeyLimits;
 using Netcd.Web.Metrics;
 
 namespace Netcd.Api.KeyLimits;

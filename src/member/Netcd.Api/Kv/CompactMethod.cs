@@ -2,7 +2,7 @@ using Netcd.Api.Access;
 using Netcd.Api.Calls;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Kv;
 

@@ -3,7 +3,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Kv;
 

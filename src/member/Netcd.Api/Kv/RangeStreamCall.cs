@@ -7,9 +7,10 @@ using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.KeyValues;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.KeyValues;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 

@@ -3,8 +3,9 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.SlowRequests;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.SlowRequests;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Kv;
 

@@ -4,7 +4,7 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Server;
-using Netcd.Server.KeyValues;
+using Netcd.State.Machine.KeyValues;
 using Netcd.Store.Ranges;
 using Netcd.Store.Readers;
 

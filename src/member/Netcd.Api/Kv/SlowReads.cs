@@ -2,9 +2,10 @@ using Microsoft.Extensions.Logging;
 using Netcd.Api.Calls;
 using Netcd.Base.Protobuf;
 using Netcd.Server;
-using Netcd.Server.KeyValues;
-using Netcd.Server.Requests;
-using Netcd.Server.SlowRequests;
+using Netcd.Server.Loops.SlowRequests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.KeyValues;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 

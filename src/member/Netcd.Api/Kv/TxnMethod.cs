@@ -5,10 +5,10 @@ using Netcd.Api.Responses;
 using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.Auth;
-using Netcd.Server.KeyValues;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Auth;
+using Netcd.State.Machine.KeyValues;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 
 namespace Netcd.Api.Kv;

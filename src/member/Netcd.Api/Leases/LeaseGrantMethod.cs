@@ -3,7 +3,7 @@ using Netcd.Api.Calls;
 using Netcd.Api.Wire;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Leases;
 

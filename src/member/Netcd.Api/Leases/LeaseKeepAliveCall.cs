@@ -7,10 +7,10 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Scheduling;
-using Netcd.Server;
-using Netcd.Server.Auth;
-using Netcd.Server.Peers;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Auth;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Leases;
 

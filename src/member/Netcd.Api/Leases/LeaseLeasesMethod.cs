@@ -6,8 +6,8 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
-using Netcd.Server.Auth;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Auth;
 using Netcd.Store.Auth;
 
 namespace Netcd.Api.Leases;

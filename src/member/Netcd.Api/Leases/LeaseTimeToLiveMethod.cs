@@ -6,9 +6,9 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
-using Netcd.Server.Auth;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Auth;
 using Netcd.Store.Auth;
 
 namespace Netcd.Api.Leases;

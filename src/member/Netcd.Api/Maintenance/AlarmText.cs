@@ -1,5 +1,5 @@
-using Netcd.Server;
-using AlarmType = Netcd.Server.Requests.AlarmType;
+using Netcd.State.Machine;
+using AlarmType = Netcd.State.Machine.Requests.AlarmType;
 
 namespace Netcd.Api.Maintenance;
 

@@ -1,7 +1,7 @@
 using Netcd.Api.Health;
 using Netcd.Api.Metrics;
 using Netcd.Base.Metrics;
-using Netcd.Server.Defragmenting;
+using Netcd.Server.Jobs.Defragmenting;
 using Netcd.Web.Metrics;
 
 namespace Netcd.Api.Maintenance;

@@ -7,8 +7,9 @@ using Netcd.Api.Wire;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Membership;
-using Netcd.Server;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using DowngradeAction = Netcd.Proto.EtcdServer.DowngradeRequest.Types.DowngradeAction;
 
 namespace Netcd.Api.Maintenance;

@@ -6,7 +6,7 @@ using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server.KeyValues;
+using Netcd.State.Machine.KeyValues;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Api.Maintenance;

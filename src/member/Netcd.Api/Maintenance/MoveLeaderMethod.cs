@@ -5,7 +5,7 @@ using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Maintenance;
 

@@ -1,5 +1,5 @@
 using Netcd.Server;
-using Netcd.Server.Damage;
+using Netcd.State.Directory.Damage;
 using Netcd.Web.Metrics;
 
 namespace Netcd.Api.Metrics;

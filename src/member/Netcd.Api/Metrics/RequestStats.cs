@@ -3,8 +3,8 @@ using Netcd.Api.Calls;
 using Netcd.Api.Kv;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc.Server;
-using Netcd.Server.Requests;
-using Netcd.Server.SlowRequests;
+using Netcd.Server.Loops.SlowRequests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Metrics;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Netcd.Base.Buffers;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Validation;
 

@@ -1,6 +1,6 @@
 using Netcd.Api.Errors;
 using Netcd.Grpc;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Validation;
 

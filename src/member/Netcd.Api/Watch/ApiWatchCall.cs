@@ -4,8 +4,8 @@ using Netcd.Api.Requests;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
-using Netcd.Server;
-using Netcd.Server.Auth;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Auth;
 using Netcd.Store.Watch;
 
 namespace Netcd.Api.Watch;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Api.Calls;
 using Netcd.Base.GoSyntax;
 using Netcd.Base.Metrics;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 using Netcd.Web;
 using Netcd.Web.Metrics;
 

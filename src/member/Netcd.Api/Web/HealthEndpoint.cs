@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Api.Calls;
 using Netcd.Api.Maintenance;
 using Netcd.Base.Metrics;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 using Netcd.Web;
 
 namespace Netcd.Api.Web;

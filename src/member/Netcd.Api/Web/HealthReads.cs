@@ -1,9 +1,9 @@
 using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Base;
-using Netcd.Server;
-using Netcd.Server.Damage;
-using Netcd.Server.States;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.States;
+using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 

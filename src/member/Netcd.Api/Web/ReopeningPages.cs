@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Netcd.Server.States;
+using Netcd.State.Directory.States;
 using Netcd.Web;
 
 namespace Netcd.Api.Web;

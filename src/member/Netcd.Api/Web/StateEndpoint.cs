@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Netcd.Api.Calls;
-using Netcd.Server.Damage;
-using Netcd.Server.States;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.States;
 
 namespace Netcd.Api.Web;
 

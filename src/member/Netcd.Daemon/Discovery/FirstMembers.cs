@@ -1,6 +1,6 @@
 using System.Net;
-using Netcd.Server;
-using Netcd.Server.Boot;
+using Netcd.Server.Jobs.Joining;
+using Netcd.State.Directory.Flags;
 
 namespace Netcd.Daemon.Discovery;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Netcd.Base;
-using Netcd.Server;
-using Netcd.Server.Boot;
+using Netcd.Server.Jobs.Joining;
+using Netcd.State.Directory.Flags;
 
 namespace Netcd.Daemon.Discovery;
 

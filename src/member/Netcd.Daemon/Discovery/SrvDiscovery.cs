@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Client;
-using Netcd.Server.Boot;
+using Netcd.State.Directory.Flags;
 
 namespace Netcd.Daemon.Discovery;
 

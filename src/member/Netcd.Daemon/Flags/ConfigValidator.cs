@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Daemon.Logging;
-using Netcd.Server.Defragmenting;
+using Netcd.Server.Loops;
 
 namespace Netcd.Daemon.Flags;
 

@@ -1,7 +1,7 @@
 using Netcd.Daemon.Logging;
 using Netcd.Disk;
-using Netcd.Server.Opening;
-using Netcd.Server.States;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.Files;
 
 namespace Netcd.Daemon.Process;
 

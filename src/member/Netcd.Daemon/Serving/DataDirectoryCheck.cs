@@ -1,5 +1,5 @@
 using Netcd.Disk;
-using Netcd.Server.Boot;
+using Netcd.State.Directory.Files;
 using Netcd.Wal;
 
 namespace Netcd.Daemon.Serving;

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Server.KeyLimits;
+using Netcd.Server.Jobs.KeyLimits;
 
 namespace Netcd.Daemon.Serving;
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Daemon.Logging;
-using Netcd.Server.Compaction;
+using Netcd.Server.Loops;
 
 namespace Netcd.Daemon.Serving;
 

@@ -4,8 +4,7 @@ using Netcd.Base;
 using Netcd.Peer.Connections;
 using Netcd.Peer.Routes;
 using Netcd.Peer.Snapshots;
-using Netcd.Server.Damage;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Client;
 

@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Server.Defragmenting;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Client;
 

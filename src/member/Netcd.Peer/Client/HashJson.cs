@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Netcd.Base;
-using Netcd.Server;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Peer.Client;

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
-using Netcd.Server;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 
 namespace Netcd.Peer.Client;
 

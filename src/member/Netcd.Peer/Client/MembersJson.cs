@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Netcd.Base;
-using Netcd.Server;
+using Netcd.State.Machine;
 
 namespace Netcd.Peer.Client;
 

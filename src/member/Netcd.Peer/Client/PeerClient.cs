@@ -3,11 +3,8 @@ using System.Text;
 using System.Text.Json;
 using Netcd.Base;
 using Netcd.Peer.Connections;
-using Netcd.Server;
-using Netcd.Server.Changes;
-using Netcd.Server.Damage;
-using Netcd.Server.Defragmenting;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Peer.Client;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Netcd.Base;
-using Netcd.Server.Changes;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Client;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Netcd.Base;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Connections;
 

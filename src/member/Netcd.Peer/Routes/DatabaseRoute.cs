@@ -3,7 +3,7 @@ using Netcd.Base;
 using Netcd.Peer.Client;
 using Netcd.Peer.Connections;
 using Netcd.Peer.Snapshots;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 using Netcd.Store.Readers;
 
 namespace Netcd.Peer.Routes;

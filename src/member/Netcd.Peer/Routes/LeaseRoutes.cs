@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Netcd.Peer.Client;
-using Netcd.Server;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 
 namespace Netcd.Peer.Routes;
 

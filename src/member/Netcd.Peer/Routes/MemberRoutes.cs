@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 using Netcd.Base;
 using Netcd.Peer.Client;
 using Netcd.Peer.Connections;
-using Netcd.Server;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 
 namespace Netcd.Peer.Routes;
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Netcd.Base.Protobuf;
 using Netcd.Peer.Connections;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Routes;
 

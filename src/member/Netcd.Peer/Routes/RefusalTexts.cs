@@ -1,4 +1,4 @@
-using Netcd.Server;
+using Netcd.State.Machine;
 
 namespace Netcd.Peer.Routes;
 

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Netcd.Base.Metrics;
 using Netcd.Peer.Snapshots;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Routes;
 

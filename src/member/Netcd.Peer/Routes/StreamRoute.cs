@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Netcd.Base;
 using Netcd.Peer.Connections;
 using Netcd.Peer.Streams;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Routes;
 

@@ -5,7 +5,7 @@ using Netcd.Peer.Routes;
 using Netcd.Peer.Streams;
 using Netcd.Raft.Messages;
 using Netcd.Scheduling;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Snapshots;
 

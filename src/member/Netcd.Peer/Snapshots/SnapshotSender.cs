@@ -1,6 +1,6 @@
 using Netcd.Peer.Connections;
 using Netcd.Raft;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Snapshots;
 

@@ -2,9 +2,11 @@ using Netcd.Base;
 using Netcd.Base.GoSyntax;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Server;
-using Netcd.Server.Boot;
-using Netcd.Server.Membership;
+using Netcd.State.Directory.Boot;
+using Netcd.State.Directory.Files;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Server.Apply;
+using Netcd.State.Machine.Apply;
 
 namespace Netcd.Offline.Backups;
 

@@ -3,8 +3,8 @@ using Netcd.Bbolt;
 using Netcd.Disk;
 using Netcd.Offline.Continuous;
 using Netcd.Offline.Reading;
-using Netcd.Server;
-using Netcd.Server.Apply;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Offline.Backups;
 

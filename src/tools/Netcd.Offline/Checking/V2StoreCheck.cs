@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Apply;
-using Netcd.Server.Membership;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Membership;
 using Netcd.Wal;
 
 namespace Netcd.Offline.Checking;

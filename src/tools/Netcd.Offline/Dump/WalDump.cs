@@ -2,7 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Server.Boot;
+using Netcd.State.Directory.Files;
 using Netcd.Wal;
 using Netcd.Wal.Records;
 using Netcd.Wal.Segments;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Netcd.Server.Versions;
+using Netcd.State.Machine.Versions;
 
 namespace Netcd.Offline.Maintenance;
 

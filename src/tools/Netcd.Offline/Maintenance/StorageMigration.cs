@@ -4,7 +4,7 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
 using Netcd.Bbolt;
-using Netcd.Server.Versions;
+using Netcd.State.Machine.Versions;
 using Netcd.Store.Checksums;
 using Netcd.Store.Schema;
 using Netcd.Wal;

@@ -4,8 +4,7 @@ using Netcd.Doctor.Observed;
 using Netcd.Doctor.Stopped;
 using Netcd.Inspect.Values;
 using Netcd.Offline.Checking;
-using Netcd.Server.Boot;
-using Netcd.Server.States;
+using Netcd.State.Directory.Files;
 using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Observing;

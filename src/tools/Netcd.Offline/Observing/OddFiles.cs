@@ -1,5 +1,5 @@
 using Netcd.Disk;
-using Netcd.Server.Boot;
+using Netcd.State.Directory.Files;
 
 namespace Netcd.Offline.Observing;
 

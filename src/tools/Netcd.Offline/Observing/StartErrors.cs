@@ -1,11 +1,11 @@
 using Netcd.Base;
 using Netcd.Bbolt;
 using Netcd.Doctor.Stopped;
-using Netcd.Server;
-using Netcd.Server.Apply;
-using Netcd.Server.Boot;
-using Netcd.Server.Damage;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Boot;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.Files;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Offline.Observing;
 

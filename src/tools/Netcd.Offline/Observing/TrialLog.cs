@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Boot;
 
 namespace Netcd.Offline.Observing;
 

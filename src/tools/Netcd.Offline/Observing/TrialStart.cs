@@ -2,9 +2,10 @@ using Netcd.Base;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Stopped;
 using Netcd.Offline.Reading;
-using Netcd.Server.Boot;
-using Netcd.Server.Opening;
-using Netcd.Server.Requests;
+using Netcd.State.Directory.Boot;
+using Netcd.State.Directory.Files;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine.Requests;
 using Netcd.Wal;
 
 namespace Netcd.Offline.Observing;

@@ -1,7 +1,6 @@
 using Netcd.Disk;
 using Netcd.Doctor.Stopped;
-using Netcd.Server.Boot;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Files;
 using Netcd.Wal;
 
 namespace Netcd.Offline.Observing;

@@ -1,10 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.Server.Apply;
-using Netcd.Server.Membership;
-using Netcd.Server.Requests;
-using Netcd.Server.Shared;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Membership;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Offline.Reading;
 

@@ -1,9 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Server.Boot;
-using Netcd.Server.Membership;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Boot;
+using Netcd.State.Directory.Files;
+using Netcd.State.Machine.Membership;
 using Netcd.Store.Schema;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;

@@ -1,8 +1,8 @@
 using Netcd.Disk;
 using Netcd.Inspect.Reading;
 using Netcd.Offline.Unpacking;
-using Netcd.Server.Boot;
-using Netcd.Server.Membership;
+using Netcd.State.Directory.Files;
+using Netcd.State.Machine.Membership;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 

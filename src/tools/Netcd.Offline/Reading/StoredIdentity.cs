@@ -1,8 +1,7 @@
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Offline.Recovering;
-using Netcd.Server.Boot;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Files;
 using Netcd.Wal.Records;
 
 namespace Netcd.Offline.Reading;

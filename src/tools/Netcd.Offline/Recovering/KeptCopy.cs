@@ -1,9 +1,7 @@
 using System.Globalization;
 using Netcd.Base.GoSyntax;
 using Netcd.Disk;
-using Netcd.Server.Boot;
-using Netcd.Server.Damage;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Files;
 
 namespace Netcd.Offline.Recovering;
 

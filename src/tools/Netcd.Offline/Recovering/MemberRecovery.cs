@@ -7,12 +7,12 @@ using Netcd.Offline.Backups;
 using Netcd.Offline.Continuous;
 using Netcd.Offline.Observing;
 using Netcd.Offline.Reading;
-using Netcd.Server;
-using Netcd.Server.Apply;
-using Netcd.Server.Boot;
-using Netcd.Server.Damage;
-using Netcd.Server.Membership;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.Files;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
+using Netcd.State.Machine.Requests;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 

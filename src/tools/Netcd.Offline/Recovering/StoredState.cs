@@ -3,7 +3,7 @@ using Netcd.Disk;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Survivors;
 using Netcd.Offline.Observing;
-using Netcd.Server.Apply;
+using Netcd.State.Machine.Apply;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 

@@ -4,9 +4,9 @@ using Netcd.Offline.Continuous;
 using Netcd.Offline.Observing;
 using Netcd.Offline.Salvaging.Guessing;
 using Netcd.Offline.Salvaging.Remains;
-using Netcd.Server;
-using Netcd.Server.Apply;
-using Netcd.Server.Boot;
+using Netcd.State.Directory.Files;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Storage;
 
 namespace Netcd.Offline.Salvaging;

@@ -2,8 +2,8 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Offline.Salvaging.Guessing;
 using Netcd.Offline.Salvaging.Remains;
-using Netcd.Server;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Salvaging;

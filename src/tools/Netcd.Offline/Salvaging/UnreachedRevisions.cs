@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Offline.Salvaging;
 

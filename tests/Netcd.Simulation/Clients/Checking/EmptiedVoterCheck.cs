@@ -1,11 +1,11 @@
 using Netcd.Base;
 using Netcd.Raft.Messages;
 using Netcd.Server;
-using Netcd.Server.Boot;
-using Netcd.Server.Opening;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.Flags;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 

@@ -1,7 +1,7 @@
-using Netcd.Server;
-using Netcd.Server.Boot;
-using Netcd.Server.Opening;
+using Netcd.Server.Jobs.Joining;
 using Netcd.Simulation.Cluster;
+using Netcd.State.Directory.Files;
+using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Simulation.Clients.Checking;

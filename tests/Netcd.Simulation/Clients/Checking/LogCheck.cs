@@ -4,7 +4,7 @@ using Netcd.Base.Records;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Membership;
 using Netcd.Raft.ConfChanges;
-using Netcd.Server.Compaction;
+using Netcd.Server.Loops;
 using Netcd.Simulation.Clients.Operations;
 using Netcd.Simulation.Clients.Transport;
 using Netcd.Simulation.Model;

@@ -1,8 +1,12 @@
 using Netcd.Base;
 using Netcd.Server;
+using Netcd.Server.Jobs.Joining;
+using Netcd.Server.Loops;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Model;
 using Netcd.Simulation.Running;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine;
 using Netcd.Store.Storage;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
@@ -108,7 +112,7 @@ internal sealed class NewClusterCheck(World world, EtcdModel model, Prng prng)
         {
             // Whoever has had a log must not found a cluster on an empty directory, even after a power cut.
             var emptied = options with { Disk = ((SimDisk)options.Disk).CrashKeepNothing(), DataDirectory = "/empty" };
-            if (new Server.Boot.FormationPlanner(emptied).DecideAsync(CancellationToken.None).Exception?.InnerException?.Message.Contains("/marks/", StringComparison.Ordinal) != true)
+            if (new FormationPlanner(emptied).DecideAsync(CancellationToken.None).Exception?.InnerException?.Message.Contains("/marks/", StringComparison.Ordinal) != true)
             {
                 world.Fail("new cluster", $"{options.Name} would found its cluster again after a loss of its data");
             }

@@ -1,9 +1,9 @@
 using Netcd.Base;
-using Netcd.Server;
-using Netcd.Server.Boot;
-using Netcd.Server.Peers;
+using Netcd.Server.Jobs.Joining;
+using Netcd.Server.Loops.Peers;
 using Netcd.Simulation.Cluster;
 using Netcd.Simulation.Running;
+using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Simulation.Clients.Checking;

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Tests;
 

@@ -1,4 +1,5 @@
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests;

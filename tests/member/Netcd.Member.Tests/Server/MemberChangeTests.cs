@@ -1,10 +1,13 @@
 using System.Text;
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Server.Apply;
-using Netcd.Server.Boot;
-using Netcd.Server.Membership;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Directory.Files;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Membership;
+using Netcd.State.Machine.Requests;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;

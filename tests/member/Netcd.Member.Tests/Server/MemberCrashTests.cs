@@ -1,5 +1,7 @@
 using Netcd.Base;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;
 

@@ -1,6 +1,9 @@
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.TestKit;
 

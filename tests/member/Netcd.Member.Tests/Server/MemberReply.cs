@@ -1,3 +1,5 @@
+using Netcd.State.Machine;
+
 namespace Netcd.Server.Tests;
 
 internal sealed record MemberReply(Refusal Refusal, long Revision, byte[] Body, bool IsApplied);

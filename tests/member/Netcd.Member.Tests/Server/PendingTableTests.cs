@@ -1,5 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Waiting;
+using Netcd.Server.Loops.Waiting;
+using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests;
 

@@ -1,7 +1,9 @@
 using System.Text;
 using Netcd.Disk;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 using Netcd.TestKit;

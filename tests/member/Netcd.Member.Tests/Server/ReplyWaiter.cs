@@ -1,3 +1,6 @@
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+
 namespace Netcd.Server.Tests;
 
 /// <summary>Waits for one proposal and keeps its answer.</summary>

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Text;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 using Netcd.TestKit;

@@ -1,4 +1,5 @@
 using Netcd.Disk;
+using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests;

@@ -5,7 +5,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Netcd.Api.Access;
-using Netcd.Server.Auth;
+using Netcd.State.Machine.Auth;
 
 namespace Netcd.Api.Auth.Tokens;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Netcd.Api.Access;
 using Netcd.Base.TestBuilds;
 using Netcd.Server;
-using Netcd.Server.Auth;
+using Netcd.State.Machine.Auth;
 
 namespace Netcd.Api.Auth.Tokens;
 

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Offline.Salvaging.Remains;
-using Netcd.Server.Shared;
+using Netcd.State.Machine.Apply;
 using Netcd.Store.Auth;
 using Netcd.Store.Schema;
 

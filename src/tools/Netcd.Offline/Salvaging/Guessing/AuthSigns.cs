@@ -1,4 +1,4 @@
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 
 namespace Netcd.Offline.Salvaging.Guessing;

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Offline.Salvaging.Remains;
-using Netcd.Server.KeyValues;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.KeyValues;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Indexing;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;

@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Requests;
-using Netcd.Server.Shared;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Leases;
 
 namespace Netcd.Offline.Salvaging.Guessing;

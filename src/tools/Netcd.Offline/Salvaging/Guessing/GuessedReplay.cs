@@ -1,11 +1,11 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Offline.Salvaging.Remains;
-using Netcd.Server;
-using Netcd.Server.Auth;
-using Netcd.Server.KeyValues;
-using Netcd.Server.Requests;
-using Netcd.Server.Shared;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Auth;
+using Netcd.State.Machine.KeyValues;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 using Netcd.Wal.Salvage;

@@ -1,6 +1,6 @@
 using System.IO.Hashing;
 using Netcd.Base;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Schema;
 using Netcd.Wal.Salvage;
 

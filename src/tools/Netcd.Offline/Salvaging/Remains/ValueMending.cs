@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Schema;
 
 namespace Netcd.Offline.Salvaging.Remains;

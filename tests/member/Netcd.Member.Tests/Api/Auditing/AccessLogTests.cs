@@ -3,9 +3,10 @@ using System.Text.Json.Nodes;
 using Netcd.Api.Auditing;
 using Netcd.Api.Errors;
 using Netcd.Base;
-using Netcd.Server;
-using Netcd.Server.Observing;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.KeyValues;
+using Netcd.State.Machine.Requests;
 using Netcd.TestKit;
 
 namespace Netcd.Api.Tests.Auditing;

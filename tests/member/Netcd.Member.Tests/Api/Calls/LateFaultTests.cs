@@ -2,7 +2,8 @@ using Netcd.Api.Errors;
 using Netcd.Api.Tests.Support;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Calls;
 
@@ -94,7 +95,7 @@ public sealed class LateFaultTests
         api.Member.Raised =
         [
             .. Enumerable.Range(1, 3000).Select(
-                id => new Alarm(new Base.MemberId((ulong)id << 40), Server.Requests.AlarmType.NoSpace)),
+                id => new Alarm(new Base.MemberId((ulong)id << 40), State.Machine.Requests.AlarmType.NoSpace)),
         ];
         var status = await api.MaintenanceAsync("Status", new StatusRequest());
         Assert.Equal(3000, status.As(StatusResponse.Parser).Errors.Count);

@@ -2,7 +2,7 @@ using Netcd.Api.Cluster;
 using Netcd.Api.Errors;
 using Netcd.Api.Tests.Support;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Cluster;
 

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
-using Netcd.Server;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Api.Tests.Errors;

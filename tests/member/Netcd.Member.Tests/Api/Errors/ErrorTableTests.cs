@@ -1,5 +1,5 @@
 using Netcd.Api.Errors;
-using Netcd.Server;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Errors;
 

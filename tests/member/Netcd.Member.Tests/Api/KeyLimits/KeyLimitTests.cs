@@ -6,9 +6,10 @@ using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
-using Netcd.Server.KeyLimits;
-using Netcd.Server.Requests;
+using Netcd.Server.Jobs.KeyLimits;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.TestKit;
 using static Netcd.Api.Tests.Support.TestApi;
 

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Netcd.Api.Errors;
 using Netcd.Api.Tests.Support;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Kv;
 
@@ -48,7 +48,7 @@ public sealed class WriteMethodTests
         var large = ByteString.CopyFrom(new byte[100_000]);
         Assert.Equal(noSpace, (await api.KvAsync("Put", new PutRequest { Value = large })).Status);
         Assert.Equal(
-            (api.Member.Id, Server.Requests.AlarmType.NoSpace),
+            (api.Member.Id, State.Machine.Requests.AlarmType.NoSpace),
             (Assert.Single(api.Member.Alarms).Member, api.Member.Alarms[0].Type));
 
         // While the alarm is active, all requests that make the store grow are rejected, whatever their size. Deletions

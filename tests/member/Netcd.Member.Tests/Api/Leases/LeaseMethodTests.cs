@@ -3,8 +3,8 @@ using Netcd.Api.Tests.Support;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Leases;
 
@@ -21,7 +21,7 @@ public sealed class LeaseMethodTests
         await api.AddUserAsync("alice", new Proto.Auth.Permission { Key = TestApi.Bytes("own") });
         await api.EnableAuthAsync();
         var token = await api.LoginAsync("alice");
-        api.Member.TimesAtLeader = new Server.Peers.PeerLeaseTimes(Refusal.None, 9, 10, [TestApi.Bytes(key).Memory]);
+        api.Member.TimesAtLeader = new PeerLeaseTimes(Refusal.None, 9, 10, [TestApi.Bytes(key).Memory]);
 
         var answer = await api.CallAsync(
             "/etcdserverpb.Lease/LeaseTimeToLive",

@@ -2,7 +2,7 @@ using Netcd.Api.Errors;
 using Netcd.Api.Maintenance;
 using Netcd.Api.Tests.Support;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.State.Machine;
 using Action = Netcd.Proto.EtcdServer.DowngradeRequest.Types.DowngradeAction;
 
 namespace Netcd.Api.Tests.Maintenance;

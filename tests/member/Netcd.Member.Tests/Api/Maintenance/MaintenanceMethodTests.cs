@@ -4,7 +4,7 @@ using Netcd.Api.Tests.Support;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.State.Machine;
 using Action = Netcd.Proto.EtcdServer.AlarmRequest.Types.AlarmAction;
 
 namespace Netcd.Api.Tests.Maintenance;
@@ -32,8 +32,8 @@ public sealed class MaintenanceMethodTests
         api.Member.LeaderIs = MemberId.None;
         api.Member.Raised =
         [
-            new Alarm(new MemberId(7), Server.Requests.AlarmType.NoSpace),
-            new Alarm(new MemberId(8), Server.Requests.AlarmType.Corrupt),
+            new Alarm(new MemberId(7), State.Machine.Requests.AlarmType.NoSpace),
+            new Alarm(new MemberId(8), State.Machine.Requests.AlarmType.Corrupt),
         ];
         var status = (await api.MaintenanceAsync("Status", new StatusRequest())).As(StatusResponse.Parser);
         Assert.Equal(

@@ -1,6 +1,6 @@
 using Netcd.Api.Tests.Support;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Api.Tests.Metrics;

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Netcd.Base;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Tests.Requests;
 

@@ -3,7 +3,7 @@ using Google.Protobuf.Collections;
 using Netcd.Api.Requests;
 using Netcd.Base;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Tests.Requests;
 

@@ -1,13 +1,18 @@
 using Netcd.Base;
 using Netcd.Scheduling;
 using Netcd.Server;
-using Netcd.Server.Auth;
-using Netcd.Server.Changes;
-using Netcd.Server.Damage;
-using Netcd.Server.Defragmenting;
-using Netcd.Server.Erasing;
-using Netcd.Server.Peers;
-using Netcd.Server.Requests;
+using Netcd.Server.Jobs.Changes;
+using Netcd.Server.Jobs.Defragmenting;
+using Netcd.Server.Jobs.Erasing;
+using Netcd.Server.Jobs.Upkeep;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.States;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Auth;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 using Netcd.Store.Leases;
 using Netcd.Store.Mvcc;
@@ -26,9 +31,9 @@ internal sealed class MemberProxy(IMember member) : IMember
 
     public DamageKeeper Damage => member.Damage;
 
-    public Server.States.MemberStateKeeper State => member.State;
+    public MemberStateKeeper State => member.State;
 
-    public Server.States.FreeSpace FreeSpace => member.FreeSpace;
+    public FreeSpace FreeSpace => member.FreeSpace;
 
     public bool? Capable { get; set; }
 

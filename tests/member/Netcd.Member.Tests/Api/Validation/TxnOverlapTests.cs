@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Netcd.Api.Validation;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Tests.Validation;
 

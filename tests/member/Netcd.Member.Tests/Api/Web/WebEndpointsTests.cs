@@ -1,7 +1,7 @@
 using Netcd.Api.Tests.Support;
 using Netcd.Base;
-using Netcd.Server;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Tests.Web;
 

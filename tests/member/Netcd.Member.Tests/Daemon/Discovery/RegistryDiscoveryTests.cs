@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Netcd.Base;
 using Netcd.Daemon.Discovery;
-using Netcd.Server;
+using Netcd.State.Directory.Flags;
 using Netcd.TestKit;
 
 namespace Netcd.Daemon.Tests.Discovery;

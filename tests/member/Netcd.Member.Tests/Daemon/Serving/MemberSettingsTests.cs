@@ -1,7 +1,6 @@
 using Netcd.Daemon.Serving;
 using Netcd.Disk;
-using Netcd.Server;
-using Netcd.Server.Defragmenting;
+using Netcd.Server.Loops;
 
 namespace Netcd.Daemon.Tests.Serving;
 

@@ -3,10 +3,8 @@ using Netcd.Base;
 using Netcd.Peer.Tests.Support;
 using Netcd.Peer.Tests.Transport;
 using Netcd.Raft.Messages;
-using Netcd.Server;
-using Netcd.Server.Changes;
-using Netcd.Server.Defragmenting;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Peer.Tests.Routes;

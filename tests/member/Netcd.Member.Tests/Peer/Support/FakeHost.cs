@@ -3,7 +3,7 @@ using System.Threading.Channels;
 using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 using Netcd.TestKit;
 
 namespace Netcd.Peer.Tests.Support;

@@ -1,4 +1,4 @@
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Peer.Tests.Support;
 

@@ -1,8 +1,6 @@
 using Netcd.Base;
-using Netcd.Server;
-using Netcd.Server.Changes;
-using Netcd.Server.Defragmenting;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Peer.Tests.Support;

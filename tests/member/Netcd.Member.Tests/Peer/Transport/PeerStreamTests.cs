@@ -5,7 +5,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Peer.Tests.Support;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 using Netcd.TestKit;
 
 namespace Netcd.Peer.Tests.Transport;

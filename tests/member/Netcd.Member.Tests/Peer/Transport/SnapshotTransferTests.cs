@@ -3,7 +3,7 @@ using Netcd.Base.Records;
 using Netcd.Peer.Tests.Support;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 using Netcd.TestKit;

@@ -1,4 +1,5 @@
 using Netcd.Peer.Tests.Support;
+using Netcd.Server.Loops.Peers;
 using Netcd.TestKit;
 
 namespace Netcd.Peer.Tests.Transport;
@@ -87,7 +88,7 @@ public sealed class TlsTests : IDisposable
         await PeerStreamTests.ConnectAsync(a, b);
     }
 
-    private static Task<Server.Peers.RemoteCluster?> AskAsync(TestPeer from, TestPeer to)
+    private static Task<RemoteCluster?> AskAsync(TestPeer from, TestPeer to)
     {
         to.Transport.Service = new FakeService();
         return from.Transport.Client.MembersAsync(to.Url, TestTimeout.Token());

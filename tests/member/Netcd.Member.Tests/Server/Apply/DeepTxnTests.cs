@@ -1,5 +1,6 @@
 using Netcd.Base.Protobuf;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Apply;
 

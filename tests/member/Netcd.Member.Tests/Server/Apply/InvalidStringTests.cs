@@ -1,4 +1,5 @@
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Apply;
 

@@ -1,7 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Server.Apply;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Apply;
 

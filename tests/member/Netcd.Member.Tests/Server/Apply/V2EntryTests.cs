@@ -1,5 +1,6 @@
 using Netcd.Base.Records;
-using Netcd.Server.Apply;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Apply;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;
 

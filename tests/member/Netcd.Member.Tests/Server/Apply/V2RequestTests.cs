@@ -2,7 +2,8 @@ using System.Text;
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.Server.Apply;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Apply;
 using Netcd.TestKit;
 using Netcd.Wal;
 

@@ -1,4 +1,4 @@
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Auth;
 

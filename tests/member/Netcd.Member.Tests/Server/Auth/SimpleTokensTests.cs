@@ -1,6 +1,6 @@
 using System.Text;
 using Netcd.Base;
-using Netcd.Server.Auth;
+using Netcd.State.Machine.Auth;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Auth;

@@ -1,7 +1,8 @@
 using System.Text;
 using Netcd.Raft.Messages;
-using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Auth;
 

@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Server.Tests.Boot;
 

@@ -1,10 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using Netcd.Base;
-using Netcd.Server.Boot;
-using Netcd.Server.Membership;
-using Netcd.Server.Peers;
-using Netcd.Server.Versions;
+using Netcd.Server.Jobs.Joining;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Directory.Boot;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
+using Netcd.State.Machine.Versions;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 
@@ -274,7 +278,7 @@ public sealed class FormationPlannerTests
     public async Task A_start_mark_keeps_an_empty_member_from_founding_its_cluster_or_voting_again()
     {
         var options = Options("a") with { StartMarksDirectory = "/marks" };
-        Opening.StartMarks.Of(options)?.Write(new MemberId(1));
+        StartMarks.Of(options)?.Write(new MemberId(1));
         _peers.Versions[UrlB] = new PeerVersions("3.5.30", "3.5.0", "");
 
         Assert.Equal(["v1-cluster-etcd-cluster", "v1-member-1"], options.Disk.List("/marks"));

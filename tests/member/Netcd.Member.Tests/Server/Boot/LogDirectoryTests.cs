@@ -1,5 +1,6 @@
 using Netcd.Disk;
 using Netcd.Network.Tests;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 using Netcd.Wal;
 

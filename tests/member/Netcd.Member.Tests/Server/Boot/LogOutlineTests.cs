@@ -1,8 +1,8 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.Messages;
-using Netcd.Server.Boot;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Directory.Boot;
 
 namespace Netcd.Server.Tests.Boot;
 

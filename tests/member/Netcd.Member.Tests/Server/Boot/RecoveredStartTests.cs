@@ -1,10 +1,12 @@
 using System.Text;
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Server.Boot;
-using Netcd.Server.Opening;
-using Netcd.Server.Peers;
+using Netcd.Server.Jobs.Joining;
+using Netcd.Server.Loops.Peers;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Directory.Files;
+using Netcd.State.Directory.States;
+using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Boot;
@@ -71,9 +73,9 @@ public sealed class RecoveredStartTests
         var others = member.Member.Members.Select(one => one.Id).Except([member.Member.Id]).ToList();
 
         cluster.HostOf(member).ReportRemovedFromCluster(others[0]);
-        Assert.Equal(States.MemberState.Serving, member.Member.State.Current);
+        Assert.Equal(MemberState.Serving, member.Member.State.Current);
         cluster.HostOf(member).ReportRemovedFromCluster(others[1]);
-        Assert.Equal(States.MemberState.Removed, member.Member.State.Current);
+        Assert.Equal(MemberState.Removed, member.Member.State.Current);
     }
 
     private static RecoveryMark Read(string text)

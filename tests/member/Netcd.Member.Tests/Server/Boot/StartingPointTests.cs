@@ -1,6 +1,6 @@
 using Netcd.Base.Records;
-using Netcd.Server.Boot;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Directory.Boot;
 using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 

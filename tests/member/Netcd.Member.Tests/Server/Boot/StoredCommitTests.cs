@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Boot;
 
 namespace Netcd.Server.Tests.Boot;
 

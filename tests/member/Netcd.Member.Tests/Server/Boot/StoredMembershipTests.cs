@@ -1,5 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Membership;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;
 

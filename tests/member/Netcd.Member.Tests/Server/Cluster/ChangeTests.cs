@@ -1,5 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Watch;
 
 namespace Netcd.Server.Tests.Cluster;

@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 using Netcd.Base;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
-using Netcd.Server.Membership;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
 
 namespace Netcd.Server.Tests.Cluster;
 

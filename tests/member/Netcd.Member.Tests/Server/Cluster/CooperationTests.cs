@@ -1,9 +1,10 @@
 using Netcd.Base;
 using Netcd.Raft.ConfChanges;
-using Netcd.Server.Corruption;
-using Netcd.Server.Membership;
-using Netcd.Server.Peers;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Indexing;
 using Netcd.TestKit;
 

@@ -2,8 +2,9 @@ using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Raft.Elections;
 using Netcd.Raft.Messages;
-using Netcd.Server.Boot;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.Files;
+using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;
 

@@ -1,7 +1,9 @@
 using System.Text;
 using Netcd.Base;
 using Netcd.Raft.Messages;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 using Netcd.Store.Schema;

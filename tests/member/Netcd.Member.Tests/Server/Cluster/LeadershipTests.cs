@@ -1,7 +1,8 @@
 using Netcd.Base;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Cluster;
 

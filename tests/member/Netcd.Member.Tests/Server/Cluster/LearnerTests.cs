@@ -2,7 +2,10 @@ using System.Text.Json;
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
-using Netcd.Server.Membership;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
 using Netcd.Wal;
 
 namespace Netcd.Server.Tests.Cluster;

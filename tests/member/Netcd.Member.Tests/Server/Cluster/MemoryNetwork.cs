@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Netcd.Base;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Server.Tests.Cluster;
 

@@ -1,6 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Changes;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Cluster;
 

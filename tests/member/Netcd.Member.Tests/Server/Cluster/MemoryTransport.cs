@@ -3,7 +3,7 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Server.Tests.Cluster;
 

@@ -1,3 +1,5 @@
+using Netcd.State.Machine;
+
 namespace Netcd.Server.Tests.Cluster;
 
 public sealed class ReplicationTests

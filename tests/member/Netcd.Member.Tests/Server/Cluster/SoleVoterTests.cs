@@ -1,4 +1,6 @@
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Cluster;

@@ -2,7 +2,9 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Directory.Flags;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 

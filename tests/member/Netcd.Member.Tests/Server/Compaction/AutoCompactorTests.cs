@@ -1,5 +1,6 @@
-using Netcd.Server.Compaction;
-using Netcd.Server.Requests;
+using Netcd.Server.Jobs.Compaction;
+using Netcd.Server.Loops;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Compaction;
 

@@ -1,6 +1,7 @@
 using Netcd.Base;
-using Netcd.Server.Corruption;
-using Netcd.Server.Peers;
+using Netcd.Server.Jobs.Corruption;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Tests.Corruption;

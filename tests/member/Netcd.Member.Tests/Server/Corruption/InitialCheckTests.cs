@@ -1,5 +1,5 @@
-using Netcd.Server.Corruption;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;

@@ -1,6 +1,7 @@
 using Netcd.Base;
-using Netcd.Server.Boot;
-using Netcd.Server.Damage;
+using Netcd.Server.Loops;
+using Netcd.State.Directory.Damage;
+using Netcd.State.Directory.Files;
 using Netcd.Store.Checksums;
 using Netcd.TestKit.Disk;
 

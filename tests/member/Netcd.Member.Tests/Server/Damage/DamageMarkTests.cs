@@ -1,8 +1,7 @@
 using System.Text;
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Server.Boot;
-using Netcd.Server.Damage;
+using Netcd.State.Directory.Files;
 using Netcd.Store.Checksums;
 using Netcd.TestKit.Disk;
 

@@ -1,5 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Damage;
+using Netcd.Server.Jobs.Damage;
+using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Damage;
 

@@ -1,9 +1,7 @@
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Raft.Elections;
-using Netcd.Server.Boot;
-using Netcd.Server.Damage;
-using Netcd.Server.Opening;
+using Netcd.State.Directory.Files;
 using Netcd.Store.Checksums;
 using Netcd.TestKit;
 

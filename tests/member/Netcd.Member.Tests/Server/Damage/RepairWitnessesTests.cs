@@ -1,4 +1,4 @@
-using Netcd.Server.Damage;
+using Netcd.Server.Jobs.Damage;
 
 namespace Netcd.Server.Tests.Damage;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Netcd.Server.Defragmenting;
+using Netcd.Server.Loops;
 
 namespace Netcd.Server.Tests.Defragmenting;
 

@@ -1,6 +1,7 @@
 using Netcd.Scheduling;
-using Netcd.Server.Defragmenting;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Storage;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;

@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Server.KeyLimits;
+using Netcd.Server.Jobs.KeyLimits;
 
 namespace Netcd.Server.Tests.KeyLimits;
 

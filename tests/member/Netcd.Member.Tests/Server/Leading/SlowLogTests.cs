@@ -1,7 +1,11 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.Messages;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Leading;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Leading;
@@ -82,7 +86,7 @@ public sealed class SlowLogTests
 
         cluster.Pass(TimeSpan.FromSeconds(2));
         Assert.DoesNotContain(cluster.Leader, new[] { old, lost, -1 });
-        Assert.Equal(2, cluster[old].Member.HandOver.Counts[(int)Server.Leading.HandOverReason.HungDisk]);
+        Assert.Equal(2, cluster[old].Member.HandOver.Counts[(int)HandOverReason.HungDisk]);
     }
 
     [Fact]
@@ -160,11 +164,11 @@ public sealed class SlowLogTests
     {
         using var cluster = TestCluster.Found(3);
         var (leader, follower) = (cluster.Leader, cluster.Follower);
-        cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 5)));
+        cluster.Until(cluster[follower].Ask(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 5)));
         cluster.Pass(TimeSpan.FromSeconds(4.7));
         Hang(cluster, Long, leader);
-        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseRevoke, [8, 1])).Refusal);
-        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 60))).Refusal);
+        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(InternalRequestKind.LeaseRevoke, [8, 1])).Refusal);
+        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 60))).Refusal);
         cluster.Pass(Milliseconds(500));
         Hang(cluster, TimeSpan.Zero, leader);
 
@@ -177,14 +181,14 @@ public sealed class SlowLogTests
     {
         using var cluster = TestCluster.Found(3, static options => options with { LeaseCheckpoints = true });
         var (leader, follower) = (cluster.Leader, cluster.Follower);
-        cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 310)));
-        cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(2, 310)));
+        cluster.Until(cluster[follower].Ask(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 310)));
+        cluster.Until(cluster[follower].Ask(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(2, 310)));
 
         // Checkpoints are due after five minutes.
         cluster.Pass(TimeSpan.FromSeconds(299.9));
         Hang(cluster, Long, leader);
-        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseRevoke, [8, 1])).Refusal);
-        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 600))).Refusal);
+        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(InternalRequestKind.LeaseRevoke, [8, 1])).Refusal);
+        Assert.Equal(Refusal.None, cluster.Until(cluster[follower].Ask(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 600))).Refusal);
         cluster.Pass(Milliseconds(700));
         Hang(cluster, TimeSpan.Zero, leader);
         cluster.Pass(TimeSpan.FromSeconds(2));
@@ -200,11 +204,11 @@ public sealed class SlowLogTests
     {
         using var cluster = TestCluster.Found(3);
         var old = cluster.Leader;
-        cluster.Until(cluster[old].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 20)));
+        cluster.Until(cluster[old].Ask(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 20)));
         var id = cluster[old].Member.Id;
         cluster.Network.Isolate(id, cluster.Running.Select(member => member.Member.Id));
         PutFor(cluster, old, Milliseconds(50), every: Milliseconds(1));
-        cluster.Until(cluster[old].Ask(Requests.InternalRequestKind.LeaseRevoke, [8, 1]));
+        cluster.Until(cluster[old].Ask(InternalRequestKind.LeaseRevoke, [8, 1]));
         cluster.Network.Heal();
         cluster.UntilEqual();
         Assert.Equal(Refusal.None, cluster.Wait(cluster[cluster.Leader].Member.MoveLeaderAsync(id, CancellationToken.None)));
@@ -220,7 +224,7 @@ public sealed class SlowLogTests
         using var cluster = TestCluster.Found(3);
         var (leader, random) = (cluster.Leader, new Prng(1));
         var grants = Enumerable.Range(0, 4000).Select(_ => cluster[leader].Ask(
-            Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1 + random.Next(int.MaxValue - 1), 5))).ToList();
+            InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1 + random.Next(int.MaxValue - 1), 5))).ToList();
         cluster.Until(grants[^1]);
         cluster.Pass(TimeSpan.FromSeconds(4.5));
         cluster.Running.Select((_, member) => cluster.ProcessOf(member)).ToList().ForEach(one => one.Pace = new SimPace { Disk = Milliseconds(100) });
@@ -255,7 +259,7 @@ public sealed class SlowLogTests
     {
         using var cluster = TestCluster.Found(3);
         var leader = cluster.Leader;
-        cluster.Until(cluster[leader].Ask(Requests.InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 5)));
+        cluster.Until(cluster[leader].Ask(InternalRequestKind.LeaseGrant, Messages.LeaseGrant(1, 5)));
         var committed = cluster[leader].Member.CommittedIndex;
         cluster.Pass(TimeSpan.FromSeconds(3));
         cluster.ProcessOf(leader).DiskHangsUntil = Long;

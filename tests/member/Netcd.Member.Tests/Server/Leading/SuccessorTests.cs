@@ -1,5 +1,6 @@
-using Netcd.Server.Leading;
+using Netcd.Server.Loops.Leading;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Leading;

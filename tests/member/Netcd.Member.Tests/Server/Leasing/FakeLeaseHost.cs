@@ -1,6 +1,7 @@
 using Netcd.Base;
-using Netcd.Server.Leasing;
+using Netcd.Server.Jobs.Leasing;
 using Netcd.Server.Tests.Peers;
+using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Leasing;
 

@@ -1,7 +1,8 @@
 using Netcd.Base;
-using Netcd.Server.Leasing;
-using Netcd.Server.Peers;
+using Netcd.Server.Jobs.Leasing;
+using Netcd.Server.Loops.Peers;
 using Netcd.Server.Tests.Peers;
+using Netcd.State.Machine;
 using Netcd.Store.Leases;
 using Netcd.TestKit;
 

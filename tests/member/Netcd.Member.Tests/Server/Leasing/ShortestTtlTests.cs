@@ -1,5 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Leasing;
 

@@ -1,6 +1,8 @@
 using Netcd.Raft.Messages;
-using Netcd.Server.Requests;
+using Netcd.Server.Loops;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Loops;

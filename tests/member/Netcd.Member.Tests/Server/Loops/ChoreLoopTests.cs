@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.Server.Loops;
+using Netcd.Server.Loops.Shared;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Loops;

@@ -1,5 +1,5 @@
 using Netcd.Scheduling;
-using Netcd.Server.Loops;
+using Netcd.Server.Loops.Shared;
 
 namespace Netcd.Server.Tests.Loops;
 

@@ -3,7 +3,9 @@ using Netcd.Base;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
-using Netcd.Server.Waiting;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Waiting;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Loops;

@@ -3,8 +3,8 @@ using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
-using Netcd.Server.CatchUp;
 using Netcd.Server.Loops;
+using Netcd.Server.Loops.Persisting;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;
 

@@ -1,4 +1,4 @@
-using Netcd.Server.Upkeep;
+using Netcd.Server.Jobs.Upkeep;
 
 namespace Netcd.Server.Tests.Loops;
 

@@ -1,5 +1,5 @@
-using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Tests.Membership;

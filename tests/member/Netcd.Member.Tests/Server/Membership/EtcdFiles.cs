@@ -1,8 +1,9 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
-using Netcd.Server.Boot;
-using Netcd.Server.Membership;
+using Netcd.State.Directory.Files;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;

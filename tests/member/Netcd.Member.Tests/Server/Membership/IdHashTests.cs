@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Netcd.Base;
-using Netcd.Server.Membership;
+using Netcd.State.Machine.Membership;
 
 namespace Netcd.Server.Tests.Membership;
 

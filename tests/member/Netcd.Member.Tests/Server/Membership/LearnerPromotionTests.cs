@@ -2,7 +2,8 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Tracker;
-using Netcd.Server.Membership;
+using Netcd.Server.Jobs.Changes;
+using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Membership;
 

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Raft.ConfChanges;
-using Netcd.Server.Membership;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
 
 namespace Netcd.Server.Tests.Membership;
 

@@ -1,7 +1,8 @@
 using Netcd.Base;
-using Netcd.Server.Membership;
-using Netcd.Server.Peers;
+using Netcd.Server.Jobs.Changes;
+using Netcd.Server.Loops.Peers;
 using Netcd.Server.Tests.Peers;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Membership;

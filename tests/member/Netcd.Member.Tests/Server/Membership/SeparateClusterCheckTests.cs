@@ -1,6 +1,9 @@
 using Netcd.Base;
-using Netcd.Server.Boot;
-using Netcd.Server.Membership;
+using Netcd.Server.Loops;
+using Netcd.State.Directory.Boot;
+using Netcd.State.Directory.Flags;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Membership;

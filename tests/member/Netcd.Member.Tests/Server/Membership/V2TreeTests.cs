@@ -1,5 +1,5 @@
 using System.Text;
-using Netcd.Server.Membership;
+using Netcd.State.Machine.Membership;
 
 namespace Netcd.Server.Tests.Membership;
 

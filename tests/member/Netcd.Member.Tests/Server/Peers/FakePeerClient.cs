@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Netcd.Base;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
+using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Peers;
 

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Raft.Messages;
-using Netcd.Server.Peers;
+using Netcd.Server.Loops.Peers;
 
 namespace Netcd.Server.Tests.Peers;
 

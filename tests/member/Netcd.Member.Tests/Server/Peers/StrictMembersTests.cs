@@ -1,5 +1,5 @@
-using Netcd.Server.Peers;
-using Netcd.Server.Proposals;
+using Netcd.Server.Jobs.Changes;
+using Netcd.Server.Loops.Peers;
 using Netcd.Server.Tests.Leasing;
 using Netcd.TestKit;
 

@@ -1,4 +1,5 @@
 using Netcd.Base;
+using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Peers;
 

@@ -1,7 +1,7 @@
 using Netcd.Base.Records;
-using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
-using Netcd.Server.Versions;
+using Netcd.State.Machine.Requests;
+using Netcd.State.Machine.Versions;
 using Netcd.Store.Schema;
 
 namespace Netcd.Server.Tests.Releases;

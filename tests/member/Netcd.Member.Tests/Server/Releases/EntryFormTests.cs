@@ -1,6 +1,6 @@
-using Netcd.Server.Apply;
-using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Releases;
 

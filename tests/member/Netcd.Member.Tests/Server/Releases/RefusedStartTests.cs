@@ -1,7 +1,8 @@
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Server.Apply;
-using Netcd.Server.Membership;
+using Netcd.Server.Loops;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Membership;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;

@@ -1,10 +1,11 @@
 using Netcd.Base;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
-using Netcd.Server.Apply;
-using Netcd.Server.Membership;
-using Netcd.Server.Requests;
 using Netcd.Server.Tests.Cluster;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Membership;
+using Netcd.State.Machine.Requests;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;
 

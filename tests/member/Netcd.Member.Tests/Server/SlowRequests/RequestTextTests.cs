@@ -1,5 +1,5 @@
 using Netcd.Base.Protobuf;
-using Netcd.Server.SlowRequests;
+using Netcd.Server.Loops.SlowRequests;
 
 namespace Netcd.Server.Tests.SlowRequests;
 

@@ -1,5 +1,6 @@
-using Netcd.Server.Apply;
-using Netcd.Server.Requests;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Apply;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.SlowRequests;
 

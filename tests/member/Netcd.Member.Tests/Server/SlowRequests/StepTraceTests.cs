@@ -1,4 +1,4 @@
-using Netcd.Server.SlowRequests;
+using Netcd.Server.Loops.SlowRequests;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.SlowRequests;

@@ -1,6 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.Server.Snapshots;
+using Netcd.Server.Loops.Shared;
 using Netcd.Store.Opening;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;

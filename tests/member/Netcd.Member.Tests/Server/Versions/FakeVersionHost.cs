@@ -1,6 +1,7 @@
 using Netcd.Base;
+using Netcd.Server.Jobs.Versions;
 using Netcd.Server.Tests.Peers;
-using Netcd.Server.Versions;
+using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Versions;
 

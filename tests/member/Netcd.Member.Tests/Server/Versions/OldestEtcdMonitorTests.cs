@@ -1,5 +1,5 @@
 using Netcd.Server.Tests.Cluster;
-using Netcd.Server.Versions;
+using Netcd.State.Machine.Versions;
 using Netcd.Store.Schema;
 
 namespace Netcd.Server.Tests.Versions;

@@ -1,4 +1,4 @@
-using Netcd.Server.Versions;
+using Netcd.State.Machine.Versions;
 
 namespace Netcd.Server.Tests.Versions;
 

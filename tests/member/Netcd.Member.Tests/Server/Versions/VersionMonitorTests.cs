@@ -1,7 +1,8 @@
 using Netcd.Base;
-using Netcd.Server.Peers;
+using Netcd.Server.Jobs.Versions;
+using Netcd.Server.Loops.Peers;
 using Netcd.Server.Tests.Peers;
-using Netcd.Server.Versions;
+using Netcd.State.Machine.Versions;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Versions;

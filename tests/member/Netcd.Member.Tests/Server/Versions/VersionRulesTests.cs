@@ -1,4 +1,5 @@
-using Netcd.Server.Versions;
+using Netcd.Server.Jobs.Versions;
+using Netcd.State.Machine.Versions;
 
 namespace Netcd.Server.Tests.Versions;
 

@@ -1,5 +1,6 @@
 using Netcd.Base;
-using Netcd.Server.Waiting;
+using Netcd.Server.Loops;
+using Netcd.Server.Loops.Waiting;
 
 namespace Netcd.Server.Tests.Waiting;
 

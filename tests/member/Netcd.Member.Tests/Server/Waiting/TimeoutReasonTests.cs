@@ -1,8 +1,10 @@
 using Netcd.Base;
-using Netcd.Server.Peers;
-using Netcd.Server.Shared;
+using Netcd.Server.Jobs.Upkeep;
+using Netcd.Server.Loops.Peers;
+using Netcd.Server.Loops.Shared;
+using Netcd.Server.Loops.Waiting;
 using Netcd.Server.Tests.Peers;
-using Netcd.Server.Waiting;
+using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Waiting;

@@ -1,7 +1,7 @@
 using Netcd.Disk;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Tests.Support;
-using Netcd.Server.Boot;
+using Netcd.State.Directory.Files;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 

@@ -4,7 +4,7 @@ using Netcd.Disk;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Maintenance;
 using Netcd.Offline.Tests.Support;
-using Netcd.Server.Boot;
+using Netcd.State.Directory.Files;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;

@@ -5,8 +5,8 @@ using Netcd.Offline.Backups;
 using Netcd.Offline.Recovering;
 using Netcd.Offline.Tests.Support;
 using Netcd.Raft.ConfChanges;
-using Netcd.Server;
-using Netcd.Server.Membership;
+using Netcd.State.Machine;
+using Netcd.State.Machine.Membership;
 using Netcd.Wal;
 
 namespace Netcd.Offline.Tests.Reading;

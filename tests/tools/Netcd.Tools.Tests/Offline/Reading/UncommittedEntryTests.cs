@@ -7,7 +7,7 @@ using Netcd.Offline.Backups;
 using Netcd.Offline.Reading;
 using Netcd.Offline.Tests.Support;
 using Netcd.Proto.EtcdServer;
-using Netcd.Server.Requests;
+using Netcd.State.Machine.Requests;
 using Netcd.Wal;
 
 namespace Netcd.Offline.Tests.Reading;

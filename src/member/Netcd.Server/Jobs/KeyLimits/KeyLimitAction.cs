@@ -1,0 +1,10 @@
+namespace Netcd.Server.Jobs.KeyLimits;
+
+public enum KeyLimitAction
+{
+    Refuse,
+    Warn,
+
+    /// <summary>Exempts the keys under the prefix from other rules.</summary>
+    None,
+}

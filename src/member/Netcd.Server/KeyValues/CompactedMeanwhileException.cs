@@ -1,4 +1,0 @@
-namespace Netcd.Server.KeyValues;
-
-/// <summary>The revision of a read-only transaction was compacted while it ran, so it must start again.</summary>
-internal sealed class CompactedMeanwhileException() : Exception("the revision was compacted during the read");

@@ -1,0 +1,64 @@
+using Netcd.Base;
+using Netcd.State.Directory.Files;
+using Netcd.State.Directory.Flags;
+using Netcd.Store.Schema;
+
+namespace Netcd.State.Directory.Damage;
+
+/// <summary>
+/// Puts a fetched database in place of the damaged one, at a start. A crash between any two steps leaves files from
+/// which the next start goes on. The log, with the member's ID, term and vote, is not touched.
+/// </summary>
+public sealed class RepairFiles(DirectoryOptions options, DataLayout layout, DamageKeeper damage)
+{
+    /// <summary>A peer's database whose hash is confirmed. It is durable before it gets this name.</summary>
+    public static string FetchedIn(DataLayout layout) => layout.Snapshots + "/db.fetched";
+
+    /// <summary>The database that the last repair has replaced.</summary>
+    internal static string DamagedIn(DataLayout layout) => layout.Snapshots + "/db.damaged";
+
+    /// <param name="findSnapshot">Returns the entry from which the log is read.</param>
+    internal void Install(Func<LogIndex> findSnapshot)
+    {
+        var (disk, fetched) = (options.Disk, FetchedIn(layout));
+        if (!disk.FileExists(fetched))
+        {
+            return;
+        }
+
+        // A snapshot may have overtaken it, so that the entries after it are gone.
+        if (damage.Mark is { IsQuarantined: false, RepairedAt: null } || !Reaches(fetched, findSnapshot()))
+        {
+            disk.DeleteFile(fetched);
+            return;
+        }
+
+        // First, so that the damaged file is never in place without its mark.
+        if (disk.FileExists(layout.Database))
+        {
+            disk.Rename(layout.Database, DamagedIn(layout));
+            disk.SyncDirectory(layout.Snapshots);
+        }
+
+        var now = options.Time.GetUtcNow();
+        damage.Change(mark => mark.IsQuarantined ? new DamageMark { RepairedAt = now, Log = mark.Log } : mark);
+        disk.Rename(fetched, layout.Database);
+        disk.SyncDirectory(layout.Snapshots);
+        options.Log?.Log(
+            RaftLogLevel.Warning,
+            "repaired the database with a peer's copy; check the disk, and then delete the damaged file",
+            ("damaged-file", DamagedIn(layout)));
+    }
+
+    private bool Reaches(string path, LogIndex snapshot)
+    {
+        try
+        {
+            return DatabaseOutline.Read(options.Disk, path)?.ConsistentIndex >= snapshot;
+        }
+        catch (CorruptionException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.Globalization;
+using System.Text;
+using Netcd.Base;
+using Netcd.Disk;
+using Netcd.State.Machine;
+
+namespace Netcd.State.Directory.Files;
+
+/// <summary>
+/// The file <c>member/recovered</c>, which lists the former members from <c>etcdutl recover</c> until the first start.
+/// docs/formats/recovery.md has its lines.
+/// </summary>
+/// <param name="ClusterId">The cluster.</param>
+/// <param name="Self">The new ID of this member.</param>
+/// <param name="Index">Where its new log begins. Go etcd leaves the file, so a later entry makes it void.</param>
+/// <param name="Former">The other members.</param>
+public sealed record RecoveryMark(ulong ClusterId, MemberId Self, LogIndex Index, IReadOnlyList<FormerMember> Former)
+{
+    private const string Version = "v1";
+    private const int BytesMax = 1 << 20;
+
+    public static string PathIn(DataLayout layout) => layout.Member + "/recovered";
+
+    /// <summary>Returns null if there is no mark.</summary>
+    /// <exception cref="MemberStartException">The file is damaged.</exception>
+    public static RecoveryMark? Read(IDisk disk, DataLayout layout)
+    {
+        if (!disk.FileExists(PathIn(layout)))
+        {
+            return null;
+        }
+
+        using var file = disk.Open(PathIn(layout), DiskOpenMode.Read);
+        var bytes = new byte[Math.Min(file.Length, BytesMax)];
+        file.Read(0, bytes);
+        var lines = Array.ConvertAll(Encoding.UTF8.GetString(bytes).Split('\n'), static line => line.Split(' '));
+        return lines is [[Version, var cluster, var self, var index], .. var former, [""]]
+            ? new RecoveryMark(Hex(cluster), new(Hex(self)), new(Hex(index)), Array.ConvertAll(former, MemberOf))
+            : throw Damaged();
+
+        FormerMember MemberOf(string[] words) => words is ["down" or "seen", var id, var name, .. var urls]
+            ? new FormerMember(
+                new MemberId(Hex(id)), Uri.UnescapeDataString(name), [.. urls.Select(Uri.UnescapeDataString)],
+                words[0] == "seen")
+            : throw Damaged();
+
+        ulong Hex(string text) =>
+            ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : throw Damaged();
+
+        MemberStartException Damaged() =>
+            new($"{PathIn(layout)} is damaged. Check that no former member runs, and then delete that file");
+    }
+
+    public static void Delete(IDisk disk, DataLayout layout)
+    {
+        if (disk.FileExists(PathIn(layout)))
+        {
+            disk.DeleteFile(PathIn(layout));
+            disk.SyncDirectory(layout.Member);
+        }
+    }
+
+    /// <summary>Call it behind the barrier of <see cref="UnfinishedRecovery"/>, which hides half of a file.</summary>
+    public void Write(IDisk disk, DataLayout layout)
+    {
+        var lines = Former.Select(static one => $"{(one.WasSeen ? "seen" : "down")} {one.Id} "
+            + string.Join(' ', one.PeerUrls.Prepend(one.Name).Select(Uri.EscapeDataString)) + "\n");
+        using var file = disk.Open(PathIn(layout), DiskOpenMode.Create);
+        var head = $"{Version} {ClusterId:x} {Self} {Index.Value:x}\n";
+        file.Write(0, Encoding.UTF8.GetBytes(head + string.Concat(lines)));
+        file.SyncData();
+        disk.SyncDirectory(layout.Member);
+    }
+}
