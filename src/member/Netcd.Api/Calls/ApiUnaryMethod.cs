@@ -207,7 +207,7 @@ internal abstract class ApiUnaryMethod : IUnaryHandler
     }
 
     /// <inheritdoc cref="Continue"/>
-    protected async Task ContinueAsync(CallTicket ticket, Task part)
+    public async Task ContinueAsync(CallTicket ticket, Task part)
     {
         try
         {
