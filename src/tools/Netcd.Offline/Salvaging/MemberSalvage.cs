@@ -23,7 +23,7 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
 
     private readonly IDisk _disk = tools.Disk;
 
-    // A folder of its own, because a backend deletes files beside it.
+    // A backend deletes temporary files beside it, so the new database gets a folder of its own.
     private string Stage => options.Output + ".part";
 
     /// <exception cref="OfflineException">Nothing was written.</exception>
@@ -74,7 +74,7 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
         var folder = Path.GetDirectoryName(options.Output) ?? "/";
         DataDirectory.Require(_disk, folder);
         string[] own = [layout.Member, layout.Wal];
-        if (own.Any(one => $"{options.Output}/".StartsWith($"{one}/", SystemPath.Comparison)))
+        if (own.Any(path => $"{options.Output}/".StartsWith($"{path}/", SystemPath.Comparison)))
         {
             throw new OfflineException($"{options.Output} is among the member's files. Write it to a sound disk");
         }
@@ -123,13 +123,13 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
             }
 
             var members = store.Parts.Cluster.Members;
-            var self = members.Where(one => one.Id == remains.Self || (remains.Self.IsNone && members.Count == 1))
+            var self = members.Where(member => member.Id == remains.Self || (remains.Self.IsNone && members.Count == 1))
                 .Concat(remains.FindSelf()).FirstOrDefault();
             report = Describe(work, remains, store, replay, notes) with
             {
                 Source = state.Name,
                 Self = self is null ? null : StoredFacts.Listed([self])[0],
-                Others = members.Count(one => one.Id != self?.Id),
+                Others = members.Count(member => member.Id != self?.Id),
             };
             length = store.Finish(self);
         }
@@ -144,7 +144,7 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
         var parts = store.Parts;
         var revision = parts.Store.CurrentRevision;
         var highest = remains.States
-            .Select(static one => Math.Max(one.Buckets.LastCompaction, one.Surveyed?.Last.Main ?? 0))
+            .Select(static state => Math.Max(state.Buckets.LastCompaction, state.Surveyed?.Last.Main ?? 0))
             .Append(revision).Append(replay.Guess?.Keys.SeenRevision ?? 0).Max();
         var report = new SalvageReport
         {

@@ -19,7 +19,7 @@ internal static class SalvageFindings
         notes.Unverified.AddRange(state.Doubts);
         if (copy.Gaps.Count > 0)
         {
-            var revisions = SalvageNotes.Ranges(copy.Gaps.ConvertAll(static one => one.Shown()));
+            var revisions = SalvageNotes.Ranges(copy.Gaps.ConvertAll(static gap => gap.Shown()));
             notes.Losses.Add(
                 $"The database has lost its records of these revisions: {revisions}. "
                 + (copy.Filled > 0 ? $"Other pages had copies of {Phrases.Count(copy.Filled, "record")}. " : "")
@@ -28,7 +28,7 @@ internal static class SalvageFindings
 
         if (copy.Suspects.Count > 0)
         {
-            var revisions = copy.Suspects.Keys.Order().Select(static one => ($"{one.Main}", $"{one.Main}")).ToList();
+            var revisions = copy.Suspects.Keys.Order().Select(static key => ($"{key.Main}", $"{key.Main}")).ToList();
             notes.Losses.Add($"The values of these revisions are or look damaged: {SalvageNotes.Ranges(revisions)}.");
         }
 
@@ -88,27 +88,42 @@ internal static class SalvageFindings
     private static void AddEnd(MemberRemains remains, FoundState state, SalvageNotes notes)
     {
         var (log, last) = (remains.Log, LogIndex.Max(remains.Last, state.Index));
-        var reason = log.Runs.Count == 0 && log.Metadata.IsEmpty ? $"There is no log in {remains.Layout.Wal}"
-            : last > log.Last ? "The log ends before the database does"
-            : log.IsEndLost && log.LastReadable < remains.Last ? "The end of the log is damaged"
-            : log.OddEnd is { } odd ? $"The log may have been longer: {odd}"
-            : log.EndsWithBlock ? "The log ends just where a block of the disk does, so later blocks may be zeroed"
-            : null;
-        notes.Unverified.AddRange(reason is null ? [] : [$"{reason}. Writes after entry {last} may be lost."]);
+        var reason = log switch
+        {
+            { Runs.Count: 0, Metadata.IsEmpty: true } => $"There is no log in {remains.Layout.Wal}",
+            _ when last > log.Last => "The log ends before the database does",
+            { IsEndLost: true } when log.LastReadable < remains.Last => "The end of the log is damaged",
+            { OddEnd: { } odd } => $"The log may have been longer: {odd}",
+            { EndsWithBlock: true } =>
+                "The log ends just where a block of the disk does, so later blocks may be zeroed",
+            _ => null,
+        };
+        if (reason is not null)
+        {
+            notes.Unverified.Add($"{reason}. Writes after entry {last} may be lost.");
+        }
     }
 
     private static IEnumerable<string> ProblemsOf(FoundState state)
     {
         var damaged = state.Buckets.Damaged.Order().Select(static id => Encoding.ASCII.GetString(Buckets.NameOf(id)));
-        IEnumerable<string> problems =
-        [
-            .. state.Surveyed?.Problems ?? [],
-            .. state.Surveyed?.Suspects.Take(KeysShown).Select(static one =>
-                $"the value of {GoText.Quote(one.Value.Key)} at revision {one.Key.Main} "
-                + (one.Value.Checksum is null ? "looks damaged" : "is damaged")) ?? [],
-            .. state.HasHiddenDamage ? ["the records do not match their checksum"] : Array.Empty<string>(),
-            .. damaged.Any() ? [$"there is damage in the buckets {string.Join(", ", damaged)}"] : Array.Empty<string>(),
-        ];
-        return problems.Select(one => $"{state.Pages?.File.Path}: {one}");
+        List<string> problems = [.. state.Surveyed?.Problems ?? []];
+        foreach (var (revision, record) in state.Surveyed?.Suspects.Take(KeysShown) ?? [])
+        {
+            var verdict = record.Checksum is null ? "looks damaged" : "is damaged";
+            problems.Add($"the value of {GoText.Quote(record.Key)} at revision {revision.Main} {verdict}");
+        }
+
+        if (state.HasHiddenDamage)
+        {
+            problems.Add("the records do not match their checksum");
+        }
+
+        if (damaged.Any())
+        {
+            problems.Add($"there is damage in the buckets {string.Join(", ", damaged)}");
+        }
+
+        return problems.Select(problem => $"{state.Pages?.File.Path}: {problem}");
     }
 }

@@ -19,6 +19,6 @@ internal sealed class SalvageNotes
     /// <summary>Lists ranges such as "5, 7 to 9".</summary>
     internal static string Ranges(IReadOnlyCollection<(string First, string Last)> ranges) =>
         string.Join(", ", ranges.Take(RangesShown).Select(
-            static one => one.First == one.Last ? one.First : $"{one.First} to {one.Last}"))
+            static range => range.First == range.Last ? range.First : $"{range.First} to {range.Last}"))
         + (ranges.Count - RangesShown is > 0 and var more ? $", and {more} more up to {ranges.Last().Last}" : "");
 }

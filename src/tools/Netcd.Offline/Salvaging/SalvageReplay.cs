@@ -15,8 +15,8 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
     private readonly Dictionary<LogIndex, long> _revisions = [];
     private readonly FoundState[] _witnesses =
     [
-        .. remains.States.Where(one => one.IsOwn && one != copy.State && one.Index >= copy.State.Index
-            && !one.Buckets.Damaged.Contains(BucketId.Meta)),
+        .. remains.States.Where(state => state.IsOwn && state != copy.State && state.Index >= copy.State.Index
+            && !state.Buckets.Damaged.Contains(BucketId.Meta)),
     ];
 
     // For each of those states, whether it has the replay's roles, users and leases.
@@ -47,7 +47,7 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         var (first, log) = (copy.State.Index, remains.Log);
         if (!copy.IsWhole)
         {
-            Begin();
+            BeginGuessing();
         }
 
         var previous = first;
@@ -56,33 +56,39 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         {
             if (entry.Index != previous.Next)
             {
-                Lose();
+                NoteLostEntries();
             }
 
             if (Guess is null && entry.Index >= remains.Forgotten?.First && remains.PrecedesRefusals(copy.State))
             {
-                Begin();
+                BeginGuessing();
             }
 
             Apply(entry);
             (previous, Entries) = (entry.Index, Entries + 1);
         }
 
-        var holes = log.Holes(first, remains.Last).ConvertAll(static one => ($"{one.First}", $"{one.Last}"));
+        var holes = log.Holes(first, remains.Last).ConvertAll(static hole => ($"{hole.First}", $"{hole.Last}"));
         var isEndLost = log.IsEndLost && log.LastReadable == remains.Last;
         if (!isEndLost && previous >= remains.Last && !IsOfSinglePages)
         {
             var revision = Guess is null ? store.Parts.Store.CurrentRevision : (long?)null;
             (isEndLost, MayLackEntries) = LaterPages.Find(work, remains, copy.State, revision);
-            notes.Unverified.AddRange(MayLackEntries && !isEndLost
-                ? [$"Pages of the database seem to be newer than the log. Writes after entry {previous} may be lost."]
-                : []);
+            if (MayLackEntries && !isEndLost)
+            {
+                notes.Unverified.Add(
+                    $"Pages of the database seem to be newer than the log. Writes after entry {previous} may be lost.");
+            }
+        }
+
+        if (isEndLost)
+        {
+            holes.Add(($"{previous.Next}", "the last"));
         }
 
         if (isEndLost || previous < remains.Last)
         {
-            holes.AddRange(isEndLost ? [($"{previous.Next}", "the last")] : []);
-            Lose();
+            NoteLostEntries();
         }
 
         if (holes.Count > 0)
@@ -107,20 +113,21 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
     /// </summary>
     internal bool Compare(SalvageNotes notes)
     {
-        var differences = _witnesses.Where(one => _revisions.ContainsKey(one.Index))
-            .Select(one => (one.Index, Stored: RevisionOf(one, _revisions[one.Index]), Replayed: _revisions[one.Index]))
-            .Where(static one => one.Stored is not null);
+        var differences = _witnesses.Where(state => _revisions.ContainsKey(state.Index))
+            .Select(state =>
+                (state.Index, Stored: RevisionOf(state, _revisions[state.Index]), Replayed: _revisions[state.Index]))
+            .Where(static pair => pair.Stored is not null);
         List<(LogIndex Index, long? Stored, long Replayed)> wrong = [];
         var confirmed = LogIndex.Zero;
-        foreach (var one in differences)
+        foreach (var pair in differences)
         {
-            if (one.Stored == one.Replayed)
+            if (pair.Stored == pair.Replayed)
             {
-                (confirmed, wrong) = (one.Index, []);
+                (confirmed, wrong) = (pair.Index, []);
                 break;
             }
 
-            wrong.Add(one);
+            wrong.Add(pair);
         }
 
         if (wrong is [var (index, stored, replayed), ..])
@@ -141,12 +148,12 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
             notes.Unverified.Add("The replay gives other users, roles or leases than the database has.");
         }
 
-        if (_disputed > confirmed && !remains.States.Exists(static one => one is { IsOwn: true, Seal: not null }))
+        if (_disputed > confirmed && !remains.States.Exists(static state => state is { IsOwn: true, Seal: not null }))
         {
             notes.Unverified.Add($"The replay has refused entry {_disputed}, which etcd may have carried out.");
         }
 
-        return wrong.Count == 0 || wrong.Exists(static one => one.Stored < one.Replayed);
+        return wrong.Count == 0 || wrong.Exists(static pair => pair.Stored < pair.Replayed);
     }
 
     // A state whose last records are lost can only show that the replay lacks writes.
@@ -157,13 +164,18 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         return survey.Gaps is [.., { Before.Main: long.MaxValue }] && revision <= replayed ? null : revision;
     }
 
-    private void Lose()
+    private void NoteLostEntries()
     {
-        _lastSure = Guess is null ? store.Parts.Store.CurrentRevision : _lastSure;
-        (Guess ?? Begin()).NoteLostEntries();
+        if (Guess is null)
+        {
+            _lastSure = store.Parts.Store.CurrentRevision;
+            Guess = BeginGuessing();
+        }
+
+        Guess.NoteLostEntries();
     }
 
-    private GuessedReplay Begin()
+    private GuessedReplay BeginGuessing()
     {
         Guess = new GuessedReplay(store, copy);
         Guess.ReplayPast(work, remains.Log);
@@ -197,11 +209,11 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
         NoteRevision(entry.Index);
     }
 
-    // A lease's remaining time and the salt of a password may differ.
+    // A lease's remaining time and the salt of a password may differ, so only the IDs and names are compared.
     private bool HasSameAccess(SmallBuckets stored) =>
         new[] { BucketId.AuthRoles, BucketId.AuthUsers, BucketId.Lease }.All(id =>
-            store.Parts.Backend.Scan(id).Select(one => id == BucketId.AuthRoles ? one.Value : one.Key).SequenceEqual(
-                stored[id].Select(one => id == BucketId.AuthRoles ? one.Value : one.Key), KeyComparer.Instance));
+            store.Parts.Backend.Scan(id).Select(pair => id == BucketId.AuthRoles ? pair.Value : pair.Key).SequenceEqual(
+                stored[id].Select(pair => id == BucketId.AuthRoles ? pair.Value : pair.Key), KeyComparer.Instance));
 
     private void NoteRevision(LogIndex index)
     {
@@ -210,7 +222,10 @@ internal sealed class SalvageReplay(SalvageWork work, MemberRemains remains, Sta
             if (witness.Index == index && Guess is null)
             {
                 _revisions[index] = store.Parts.Store.CurrentRevision;
-                _sameAccess.AddRange(witness.Buckets.Damaged.Count > 0 ? [] : [HasSameAccess(witness.Buckets)]);
+                if (witness.Buckets.Damaged.Count == 0)
+                {
+                    _sameAccess.Add(HasSameAccess(witness.Buckets));
+                }
             }
         }
     }

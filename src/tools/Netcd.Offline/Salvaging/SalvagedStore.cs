@@ -42,7 +42,7 @@ internal sealed class SalvagedStore : IDisposable
         try
         {
             var members = new MembershipStore(backend).Read();
-            members.Members.ToList().ForEach(one => members.SetVote(one.Id, !one.IsLearner));
+            members.Members.ToList().ForEach(member => members.SetVote(member.Id, !member.IsLearner));
             DataVersions.Check(members.Version, MetaBucket.ReadStorageVersion(backend));
             var store = new StoreOptions { CompactionSliceRecords = SliceRecords, Scanning = Scanning };
             Parts = StateRecovery.Open(
@@ -71,16 +71,16 @@ internal sealed class SalvagedStore : IDisposable
         // The database may list fewer members than the cluster had.
         if (entry.Type == EntryType.Normal
             || MembershipChange.Read(entry) is not { Type: ConfChangeType.RemoveNode } gone
-            || Parts.Cluster.Configuration.Voters.Any(one => one != gone.Id))
+            || Parts.Cluster.Configuration.Voters.Any(id => id != gone.Id))
         {
             _entries.Apply(entry);
         }
 
-        Tidy();
+        Flush();
     }
 
     /// <summary>Finishes compactions, and keeps the memory small. Call it between entries.</summary>
-    internal void Tidy()
+    internal void Flush()
     {
         var (store, backend) = (Parts.Store, Parts.Backend);
         while (store.IsCompacting)
@@ -106,20 +106,20 @@ internal sealed class SalvagedStore : IDisposable
     /// <summary>Removes the history. It has gaps, over which etcd would count wrong versions.</summary>
     internal void DropHistory()
     {
-        Tidy();
+        Flush();
         using (Parts.Backend.EnterWrite())
         {
             Parts.Store.Compact(Parts.Store.CurrentRevision, out _);
         }
 
-        Tidy();
+        Flush();
     }
 
     /// <summary>Adds what a member's other loops write, commits, and returns the length of the database.</summary>
     internal long Finish(ClusterMember? self)
     {
         var (backend, cluster) = (Parts.Backend, Parts.Cluster);
-        Tidy();
+        Flush();
         using (backend.EnterWrite())
         {
             if (self is not null)

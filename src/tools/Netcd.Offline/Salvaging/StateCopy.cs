@@ -62,15 +62,15 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
     internal void Write(string path)
     {
         var survey = state.Survey(work, remains.Mark.Records);
-        var mended = ValueMending.Find(work, remains, state, survey.Suspects);
+        var repaired = ValueRepair.Find(work, remains, state, survey.Suspects);
         Gaps = [.. survey.Gaps];
-        Suspects = survey.Suspects.Where(one => !mended.ContainsKey(one.Key)).ToDictionary();
+        Suspects = survey.Suspects.Where(suspect => !repaired.ContainsKey(suspect.Key)).ToDictionary();
         using var database = BboltDatabase.Open(
             work.Tools.Disk, path, new BboltOptions { NoSync = true, ReleasesPages = true });
         using var file = work.Tools.Disk.Open(path, DiskOpenMode.ReadWrite);
         try
         {
-            CopyRecords(survey, mended, (revision, isTombstone, stored) =>
+            CopyRecords(survey, repaired, (revision, isTombstone, stored) =>
             {
                 Append(database, revision, isTombstone, stored);
                 if (_heldBytes >= CommitBytes)
@@ -101,10 +101,10 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
         }
     }
 
-    private void CopyRecords(RecordSurvey survey, Dictionary<Revision, byte[]> mended, RecordSurvey.RecordSink write)
+    private void CopyRecords(RecordSurvey survey, Dictionary<Revision, byte[]> repaired, RecordSurvey.RecordSink write)
     {
         var search = LeafSearch.FindRecords(
-            work, Gaps.Count == 0 ? [] : remains.Databases, one => RecordGap.AnyHas(Gaps, one));
+            work, Gaps.Count == 0 ? [] : remains.Databases, found => RecordGap.AnyHas(Gaps, found));
         using var copies = search.Live().GetEnumerator();
         var hasCopy = copies.MoveNext();
         var (done, total) = (0L, survey.Bytes + search.Bytes);
@@ -116,7 +116,7 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
             {
                 FillUpTo(revision);
                 work.Step("copying", done += stored.Length, total);
-                write(revision, isTombstone, mended.TryGetValue(revision, out var right) ? right : stored);
+                write(revision, isTombstone, repaired.TryGetValue(revision, out var right) ? right : stored);
             },
         }.Run();
         if (again.Digest != survey.Digest)
@@ -185,8 +185,8 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
     private void WriteSmallBuckets(BboltWriteTransaction transaction)
     {
         UserSource = !LacksUsers ? null : remains.States
-            .Where(static one => !one.IsEmptyStore && !SmallBuckets.OfUsers.Any(one.Buckets.Damaged.Contains))
-            .MaxBy(static one => one.Index);
+            .Where(static state => !state.IsEmptyStore && !SmallBuckets.OfUsers.Any(state.Buckets.Damaged.Contains))
+            .MaxBy(static state => state.Index);
         foreach (var id in Enum.GetValues<BucketId>())
         {
             var bucket = transaction.CreateBucket(Buckets.NameOf(id));
@@ -207,14 +207,14 @@ internal sealed class StateCopy(SalvageWork work, MemberRemains remains, FoundSt
         // A key without its lease would stay for ever, and a revocation in the log would not find it.
         Span<byte> record = stackalloc byte[LeaseRecord.BytesMax];
         var leases = transaction.CreateBucket(Buckets.NameOf(BucketId.Lease));
-        foreach (var lease in _leases.Where(static one => !one.IsNone))
+        foreach (var lease in _leases.Where(static lease => !lease.IsNone))
         {
             BinaryPrimitives.WriteInt64BigEndian(number, lease.Value);
             if (!leases.TryGet(number, out _))
             {
                 var key = number.ToArray();
-                leases.Put(key, remains.States.Select(one => one.Buckets[BucketId.Lease].GetValueOrDefault(key))
-                    .FirstOrDefault(static one => one is not null)
+                leases.Put(key, remains.States.Select(state => state.Buckets[BucketId.Lease].GetValueOrDefault(key))
+                    .FirstOrDefault(static record => record is not null)
                     ?? record[..new LeaseRecord(lease, GuessedLeases.TtlSeconds, 0).Write(record)]);
                 AssumedLeases.Add(lease);
             }

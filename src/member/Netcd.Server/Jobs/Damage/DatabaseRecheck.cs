@@ -9,14 +9,14 @@ namespace Netcd.Server.Jobs.Damage;
 
 /// <summary>
 /// For a member in quarantine that cannot fetch a database: ends the quarantine if its own is sound again. A fault of
-/// the storage can pass, and it may have hit all members. One look runs at a time.
+/// the storage can pass, and it may have hit all members. One check runs at a time.
 /// </summary>
-internal sealed class SecondLook(MemberCore core, WriteAheadLog log, IWorkLane disk)
+internal sealed class DatabaseRecheck(MemberCore core, WriteAheadLog log, IWorkLane disk)
 {
-    // Each look reads the whole database, so the pause before it doubles, from two election timeouts to about 500.
+    // Each check reads the whole database, so the pause before it doubles, from two election timeouts to about 500.
     private const int DoublingsMax = 8;
 
-    private (int Count, long At) _looks = (0, core.Options.Time.GetTimestamp());
+    private (int Count, long At) _checks = (0, core.Options.Time.GetTimestamp());
 
     // After a later snapshot, the log lacks the entries that follow the database.
     private bool _isOvertaken;
@@ -25,18 +25,18 @@ internal sealed class SecondLook(MemberCore core, WriteAheadLog log, IWorkLane d
     internal async Task<bool> TryAsync()
     {
         var time = core.Options.Time;
-        var pause = core.Options.ElectionTimeout * (2 << Math.Min(_looks.Count, DoublingsMax));
-        if (_isOvertaken || !core.Damage.Mark.ShowsInChecksums || time.GetElapsedTime(_looks.At) < pause)
+        var pause = core.Options.ElectionTimeout * (2 << Math.Min(_checks.Count, DoublingsMax));
+        if (_isOvertaken || !core.Damage.Mark.ShowsInChecksums || time.GetElapsedTime(_checks.At) < pause)
         {
             return false;
         }
 
         var isLifted = await disk.RunAsync(() => IsSound() && Lift());
-        _looks = (_looks.Count + 1, time.GetTimestamp());
+        _checks = (_checks.Count + 1, time.GetTimestamp());
         return isLifted;
     }
 
-    // A wrong index from a checkpoint may have caused the finding.
+    // A wrong index from a checkpoint may have caused the finding, so the checkpoints go too.
     private bool Lift()
     {
         new CheckpointOptions { Disk = core.Options.Disk, Directory = core.Layout.Member }.DeleteAll();

@@ -13,8 +13,8 @@ namespace Netcd.Server.Jobs.Damage;
 
 /// <summary>
 /// For a member in quarantine: fetches a peer's database, has its hash confirmed, and asks for the member to be opened
-/// again, which installs it (<see cref="RepairFiles"/>). If that is not possible, it takes a <see cref="SecondLook"/>
-/// at its own. One look runs at a time.
+/// again, which installs it (<see cref="RepairFiles"/>). If no peer can help, it checks its own database again
+/// (<see cref="DatabaseRecheck"/>). One attempt runs at a time.
 /// </summary>
 internal sealed class DatabaseRepair(
     MemberCore core, RequestIntake intake, PeerPrograms programs, Housekeeper housekeeper, Func<Task> reopen)
@@ -29,7 +29,7 @@ internal sealed class DatabaseRepair(
     private bool _isSourceBusy;
     private (int Count, long At) _transfers;
     private bool _isDone;
-    private SecondLook? _secondLook;
+    private DatabaseRecheck? _recheck;
     private (RepairObstacle Obstacle, string Advice) _logged;
 
     // A disk that damages a second database so soon needs an operator.
@@ -38,45 +38,56 @@ internal sealed class DatabaseRepair(
     private bool HasReturned =>
         core.Damage.Mark is { RepairedAt: { } repaired } mark && mark.FoundAt - repaired < QuietTime;
 
-    private RepairObstacle Ban => !core.Options.RepairsDatabase ? RepairObstacle.Off
-        : HasReturned ? RepairObstacle.Returned
-        : RepairObstacle.None;
+    // The obstacle that no attempt can overcome.
+    private RepairObstacle LastingObstacle => core.Options.RepairsDatabase switch
+    {
+        false => RepairObstacle.Off,
+        _ when HasReturned => RepairObstacle.Returned,
+        _ => RepairObstacle.None,
+    };
 
-    private bool IsResting => _transfers.Count > 0 && core.Options.Time.GetElapsedTime(_transfers.At)
+    private bool IsBackingOff => _transfers.Count > 0 && core.Options.Time.GetElapsedTime(_transfers.At)
         < core.Options.ElectionTimeout * (1 << Math.Min(_transfers.Count - 1, DoublingsMax));
 
     /// <summary>Call it at the start, so that no report promises a repair that is not going to be tried.</summary>
-    internal void ShowBan() => core.Damage.Obstacle = Ban;
+    internal void ShowLastingObstacle() => core.Damage.Obstacle = LastingObstacle;
 
-    internal async Task LookAsync()
+    internal async Task TryRepairAsync()
     {
-        _secondLook ??= new SecondLook(core, housekeeper.Log, _disk);
+        _recheck ??= new DatabaseRecheck(core, housekeeper.Log, _disk);
         if (_isDone)
         {
             return;
         }
 
-        if (IsResting ? await IsSoundAgainAsync(_secondLook) : await TryAsync() || await IsSoundAgainAsync(_secondLook))
+        var isFetched = !IsBackingOff && await TryFetchAsync();
+        if (isFetched || await IsSoundAgainAsync(_recheck))
         {
             (_isDone, core.Damage.Obstacle) = (true, RepairObstacle.None);
             await reopen();
         }
     }
 
-    // A snapshot would take the log away that follows the database.
-    private async Task<bool> IsSoundAgainAsync(SecondLook look)
+    // A snapshot would delete the entries that follow the old database. So none is saved during the check, or after it
+    // has succeeded.
+    private async Task<bool> IsSoundAgainAsync(DatabaseRecheck recheck)
     {
         housekeeper.Snapshots.IsHeld = true;
-        return housekeeper.Snapshots.IsHeld = await look.TryAsync();
+        var isSound = await recheck.TryAsync();
+        housekeeper.Snapshots.IsHeld = isSound;
+        return isSound;
     }
 
-    private async Task<bool> TryAsync()
+    private async Task<bool> TryFetchAsync()
     {
         var hasLog = await HasLogAsync();
         var peers = await programs.SoundPeersAsync(core.Status.Leader);
-        var (obstacle, detail) = Ban != RepairObstacle.None ? (Ban, "")
-            : hasLog ? await FetchAsync(peers)
-            : (RepairObstacle.Log, "");
+        var (obstacle, detail) = (LastingObstacle, "");
+        if (obstacle == RepairObstacle.None)
+        {
+            (obstacle, detail) = hasLog ? await FetchAsync(peers) : (RepairObstacle.Log, "");
+        }
+
         if (obstacle == RepairObstacle.None)
         {
             return true;
@@ -87,8 +98,9 @@ internal sealed class DatabaseRepair(
             return false;
         }
 
-        // Only a sound leader shows that a sound member has the newest data. One in quarantine can send no snapshot.
-        var sound = peers.ConvertAll(static one => one.Member.Id);
+        // The sound members may be behind a leader in quarantine, which can send them no snapshot. So they count only
+        // if one of them leads.
+        var sound = peers.ConvertAll(static peer => peer.Member.Id);
         var advice = RepairAdvice.For(obstacle, core, hasLog && sound.Contains(core.Status.Leader) ? sound : []);
         if ((obstacle, advice) != _logged && !core.State.IsStopping)
         {
@@ -106,8 +118,8 @@ internal sealed class DatabaseRepair(
     private async Task<(RepairObstacle Obstacle, string Detail)> FetchAsync(
         List<(ClusterMember Member, bool IsConfirmed)> peers)
     {
-        // A source without a witness must have confirmed data.
-        var sources = peers is [{ IsConfirmed: false }] ? [] : peers.ConvertAll(static one => one.Member);
+        // Nobody can vouch for the only sound peer, so it is a source only if its own data is confirmed.
+        var sources = peers is [{ IsConfirmed: false }] ? [] : peers.ConvertAll(static peer => peer.Member);
         var result = (Obstacle: RepairObstacle.Peers, Detail: "");
         (housekeeper.Snapshots.IsHeld, _isSourceBusy) = (true, false);
         try
@@ -142,10 +154,12 @@ internal sealed class DatabaseRepair(
         {
             var free = await _disk.RunAsync(
                 () => (options.Disk.FreeBytes(core.Layout.Snapshots), options.Disk.FreeBytes(core.Layout.Wal)));
-            foreach (var url in options.PeerClient is null ? [] : source.PeerUrls.TakeWhile(_ => fetch is null))
+            if (options.PeerClient is { } client)
             {
-                var client = options.PeerClient!; // Checked above.
-                _isSourceBusy |= await client.FetchDatabaseAsync(url, offer => Accept(offer, free));
+                foreach (var url in source.PeerUrls.TakeWhile(_ => fetch is null))
+                {
+                    _isSourceBusy |= await client.FetchDatabaseAsync(url, offer => Accept(offer, free));
+                }
             }
 
             return fetch is var (offer, file, opinions) ? await FinishAsync(source, offer, file, opinions) : refusal;
@@ -157,24 +171,31 @@ internal sealed class DatabaseRepair(
         }
         finally
         {
-            await _disk.RunAsync(() => Delete(fetch?.File));
+            await OnDiskAsync(() => Delete(fetch?.File));
         }
 
         IncomingSnapshot? Accept(DatabaseOffer offer, (long Database, long Log) free)
         {
-            // The log may have a disk of its own.
+            // The log needs room for a segment too, unless its own disk has plenty.
             var needed = DefragmentRule.RoomBytes(offer.Bytes, options.Wal.SegmentSizeBytes);
-            needed = free.Log >= needed ? DefragmentRule.RoomBytes(offer.Bytes, segmentBytes: 0) : needed;
-            refusal = free.Database < needed
-                ? (RepairObstacle.Disk, $"{free.Database} bytes are free, and {needed} are needed")
-                : offer.Index < applied ? (RepairObstacle.Peers, $"member {source.Id} is behind")
-                : null;
-            if (refusal is not null)
+            if (free.Log >= needed)
             {
+                needed = DefragmentRule.RoomBytes(offer.Bytes, segmentBytes: 0);
+            }
+
+            if (free.Database < needed)
+            {
+                refusal = (RepairObstacle.Disk, $"{free.Database} bytes are free, and {needed} are needed");
                 return null;
             }
 
-            // At once, because a compaction during the transfer would end the chance to compare.
+            if (offer.Index < applied)
+            {
+                refusal = (RepairObstacle.Peers, $"member {source.Id} is behind");
+                return null;
+            }
+
+            // After a compaction, the peers can no longer hash this revision. So they are asked before the transfer.
             var like = new KeyValueHash(0, offer.CompactRevision, offer.Revision);
             var opinions = _witnesses.AskAsync(source, peers, like);
             fetch = (offer, new FetchedDatabase(options.Disk, core.Layout, offer), opinions);
@@ -191,19 +212,19 @@ internal sealed class DatabaseRepair(
             throw failure;
         }
 
-        await _disk.RunAsync(() => Run(file.Complete));
+        await OnDiskAsync(file.Complete);
         if (file.Hash is not { } hash || !RepairWitnesses.Accept(hash.Hash, await opinions))
         {
             return (RepairObstacle.Peers, $"no other member confirms the database of member {source.Id}");
         }
 
-        // The log must have every entry that the database has, or the next start would take it for damaged.
+        // A start takes a log that is behind its database for damaged. So the log must have reached the offer.
         if (!await HasLogAsync() || core.Waiters.Applied < offer.Index)
         {
             return (RepairObstacle.Log, $"the log has not reached entry {offer.Index}");
         }
 
-        await _disk.RunAsync(() => Run(file.Keep));
+        await OnDiskAsync(file.Keep);
         return (RepairObstacle.None, "");
     }
 
@@ -211,22 +232,21 @@ internal sealed class DatabaseRepair(
     private async Task<bool> HasLogAsync() =>
         await intake.ReadIndexAsync() == Refusal.None || core.Status.Leader == core.Id;
 
-    private static bool Run(Action work)
+    private Task<bool> OnDiskAsync(Action work) => _disk.RunAsync(() =>
     {
         work();
         return true;
-    }
+    });
 
-    private static bool Delete(FetchedDatabase? file)
+    private static void Delete(FetchedDatabase? file)
     {
         try
         {
-            return Run(() => file?.Dispose());
+            file?.Dispose();
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             // The next attempt overwrites it.
-            return false;
         }
     }
 }

@@ -28,7 +28,7 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
     private readonly PeerHashes _peers = new(core);
     private int _isRunning;
 
-    // The newest compaction that a look has seen, and the attempts to compare it.
+    // The newest compaction that was seen, and the attempts to compare it.
     private (long Revision, int Attempts) _compaction = (-1, 0);
 
     // The backend that is to be confirmed, its revision when that was noticed, and the attempts so far.
@@ -49,7 +49,7 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
         Open,
     }
 
-    /// <summary>The time between two calls of <see cref="LookAsync"/>.</summary>
+    /// <summary>The time between two calls of <see cref="CompareIfDueAsync"/>.</summary>
     internal TimeSpan Interval => Knob.Of(5, least: 1, "HashLookTimeouts") * core.Options.ElectionTimeout;
 
     /// <summary>Whether the member has yet to compare its data.</summary>
@@ -66,7 +66,7 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
         var patience = new Completion<bool>();
         ITimer? timer = null;
         core.Log(RaftLogLevel.Information, "the database has no checksums yet; comparing it with the other members");
-        core.Lifetime.Run(() => AloneAsync(async () =>
+        core.Lifetime.Run(() => OneAtATimeAsync(async () =>
         {
             while (await CompareNewestAsync(Hashed) == Verdict.Open && !patience.Task.IsCompleted)
             {
@@ -83,7 +83,7 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
             Timeout.InfiniteTimeSpan);
     }
 
-    internal Task LookAsync() => AloneAsync(async () =>
+    internal Task CompareIfDueAsync() => OneAtATimeAsync(async () =>
     {
         var (backend, time) = (store.Backend, core.Options.Time);
         if (core.State.IsOnlyVoter)
@@ -112,38 +112,49 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
     {
         var voters = core.Cluster.Configuration.Voters;
         return _agreed != backend
-            || (await programs.SoundPeersAsync(core.Status.Leader, one => voters.Contains(one.Id)) is var peers
-                && (peers.Exists(static one => one.IsConfirmed)
+            || (await programs.SoundPeersAsync(core.Status.Leader, member => voters.Contains(member.Id)) is var peers
+                && (peers.Exists(static peer => peer.IsConfirmed)
                     || (voters.Count > 1 && peers.Count == voters.Count(id => id != core.Id))));
     }
 
-    private async Task AloneAsync(Func<Task> work, Action? ended)
+    private async Task OneAtATimeAsync(Func<Task> work, Action? ended)
     {
         var hasTurn = Interlocked.Exchange(ref _isRunning, 1) == 0;
         try
         {
-            await (hasTurn ? work() : Task.CompletedTask);
+            if (hasTurn)
+            {
+                await work();
+            }
         }
         finally
         {
-            _isRunning = hasTurn ? 0 : _isRunning;
+            if (hasTurn)
+            {
+                Volatile.Write(ref _isRunning, 0);
+            }
+
             ended?.Invoke();
         }
     }
 
-    // The first look only notes a new compaction, so that the peers have time to finish theirs.
+    // The peers may not have finished a new compaction. So one call notes it, and the next compares it.
     private async Task CompareCompactionAsync(Backend backend)
     {
         var hashes = store.ComparableHashes();
         if (_compaction.Attempts < CompactionAttemptsMax && _compaction.Revision > 0
-            && hashes.FirstOrDefault(one => one.Revision == _compaction.Revision) is { Revision: > 0 } own)
+            && hashes.FirstOrDefault(hash => hash.Revision == _compaction.Revision) is { Revision: > 0 } own)
         {
             var confirms = own.Revision >= _unconfirmed.Revision;
             var verdict = await VoteAsync(backend, own, _peers.OfCompactionAsync, confirms);
 
-            // A compaction hashes records without checking them, so several members can agree on the same damage. A
-            // new hash is checked against the seal.
-            verdict = verdict == Verdict.Outvoted ? await CompareNewestAsync(hashed: null) : verdict;
+            // A compaction hashes records without checking them, so several members can agree on the same damage.
+            // Only a new hash, which is checked against the seal, can outvote this member.
+            if (verdict == Verdict.Outvoted)
+            {
+                verdict = await CompareNewestAsync(hashed: null);
+            }
+
             _compaction.Attempts = verdict == Verdict.Open ? _compaction.Attempts + 1 : CompactionAttemptsMax;
         }
 
@@ -179,12 +190,12 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
         bool isAmbiguous = false)
     {
         var voters = core.Cluster.Configuration.Voters;
-        var peers = await programs.SoundPeersAsync(core.Status.Leader, one => voters.Contains(one.Id));
+        var peers = await programs.SoundPeersAsync(core.Status.Leader, member => voters.Contains(member.Id));
         var count = new HashCount(own.Hash, voters.Count, isVoter: voters.Contains(core.Id), peers);
         var trustsUnconfirmed = !(core.NeedsEtcd34 || ServerVersion.IsLower(core.Cluster.Version, "3.5.0"));
 
-        // One at a time, because etcd applies no write while it computes a hash.
-        foreach (var (peer, isConfirmed) in peers.Where(one => one.IsConfirmed || !backend.IsConfirmed))
+        // etcd applies no write while it computes a hash, so the peers are asked one at a time.
+        foreach (var (peer, isConfirmed) in peers.Where(peer => peer.IsConfirmed || !backend.IsConfirmed))
         {
             if (count.IsOutvoted || (count.HasMajority && (count.MayConfirm || backend.IsConfirmed || !isConfirmed)))
             {
@@ -223,8 +234,17 @@ internal sealed class HashComparison(MemberCore core, MvccStore store, PeerProgr
             backend.Confirm();
         }
 
-        _agreed = count.HasMajority && confirms && !backend.IsConfirmed ? backend : _agreed;
-        return count.HasMajority ? Verdict.Agreed : count.IsOpen ? Verdict.Open : Verdict.Unknown;
+        if (!count.HasMajority)
+        {
+            return count.IsOpen ? Verdict.Open : Verdict.Unknown;
+        }
+
+        if (confirms && !backend.IsConfirmed)
+        {
+            _agreed = backend;
+        }
+
+        return Verdict.Agreed;
 
         void LogDispute(string what) =>
             core.Log(RaftLogLevel.Error, $"{what}; keep both data directories", ("revision", revision));

@@ -33,7 +33,7 @@ internal sealed class HashCount(
     /// </summary>
     internal bool MayConfirm => HasMajority && (_hasConfirmedAgreed
         || (_agreeing >= 2 && peers.Count == voters - (isVoter ? 1 : 0)
-            && !peers.Exists(static one => one.IsConfirmed)));
+            && !peers.Exists(static peer => peer.IsConfirmed)));
 
     /// <param name="answer">A peer's.</param>
     /// <param name="isConfirmed">Whether its data is confirmed.</param>

@@ -22,18 +22,18 @@ internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, Request
     private volatile bool _isRunning;
     private volatile bool _isRequested = core.Options.ScrubInterval > TimeSpan.Zero;
 
-    // These belong to the job while it runs, and otherwise to the looks.
+    // These belong to the job while it runs, and otherwise to RunIfDue.
     private SegmentCheck? _check;
     private long _endedAt = core.Options.Time.GetTimestamp();
 
     // Runs in the housekeeper, and does the next step to get rid of the damage. True if it is time for another check.
-    private Func<bool>? _mend;
+    private Func<bool>? _repair;
 
     /// <summary>Asks for a check soon. Thread safe.</summary>
     internal void Request() => _isRequested = true;
 
     /// <summary>Called from time to time, never twice at once.</summary>
-    internal void Look()
+    internal void RunIfDue()
     {
         var interval = core.Options.ScrubInterval;
         if (_isRunning)
@@ -41,11 +41,11 @@ internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, Request
             return;
         }
 
-        if (_mend is { } mend)
+        if (_repair is { } repair)
         {
             housekeeper.Loop.Post(() =>
             {
-                if (mend())
+                if (repair())
                 {
                     Request();
                 }
@@ -110,9 +110,16 @@ internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, Request
     {
         var (snapshot, (next, sequence)) = (housekeeper.Log.LastSnapshot, check.Damaged);
         var ofSnapshot = housekeeper.SnapshotFiles.FindDamage(snapshot);
-        _mend = ofSnapshot is not null ? () => TrySaveAfter(snapshot)
-            : check.Damage is not null && core.Options.WalFilesMax > 0 ? () => TryDrop(next, sequence)
-            : null;
+        _repair = null;
+        if (ofSnapshot is not null)
+        {
+            _repair = () => TrySaveAfter(snapshot);
+        }
+        else if (check.Damage is not null && core.Options.WalFilesMax > 0)
+        {
+            _repair = () => TryDrop(next, sequence);
+        }
+
         core.Damage.NoteLog((ofSnapshot ?? check.Damage)?.Message);
     }
 
@@ -144,7 +151,7 @@ internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, Request
             return false;
         }
 
-        // A follower that needs them gets a snapshot.
+        // A follower may still need these entries. It gets a snapshot instead.
         log.ReleaseTo(first.Next);
         SegmentCheck.Drop(core.Options.Disk, core.Layout.Wal, sequence);
         return true;

@@ -20,7 +20,7 @@ internal sealed class PeerHashes(MemberCore core)
     /// <summary>Has a peer hash its keys at the revision of another hash.</summary>
     internal async Task<Answer> AtRevisionAsync(ClusterMember peer, KeyValueHash like)
     {
-        // A follower is often a little behind, and that refusal costs it nothing.
+        // A follower is often a little behind. Refusing a future revision costs it nothing, so ask again.
         var found = await AskAsync(peer, like.Revision, isStored: false);
         for (var ticks = 0; found.Refusal == Refusal.FutureRevision && ticks < core.Options.ElectionTicks; ticks++)
         {
@@ -50,14 +50,19 @@ internal sealed class PeerHashes(MemberCore core)
     private async Task<PeerHash> AskAsync(ClusterMember peer, long revision, bool isStored)
     {
         var (options, found) = (core.Options, new PeerHash(Refusal.Timeout, MemberId.None, default, 0));
-        foreach (var url in options.PeerClient is null || core.State.IsStopping ? [] : peer.PeerUrls)
+        if (options.PeerClient is not { } client || core.State.IsStopping)
+        {
+            return found;
+        }
+
+        foreach (var url in peer.PeerUrls)
         {
             using var limit = new CancellationTokenSource(RequestTimeoutsMax * options.RequestTimeout, options.Time);
             try
             {
-                found = await (isStored
-                    ? options.PeerClient!.StoredHashAsync(url, core.ClusterId, revision, limit.Token) // Checked above.
-                    : options.PeerClient!.HashAsync(url, core.ClusterId, revision, limit.Token)); // The same.
+                found = isStored
+                    ? await client.StoredHashAsync(url, core.ClusterId, revision, limit.Token)
+                    : await client.HashAsync(url, core.ClusterId, revision, limit.Token);
             }
             catch (OperationCanceledException)
             {

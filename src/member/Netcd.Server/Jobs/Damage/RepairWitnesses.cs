@@ -19,7 +19,7 @@ internal sealed class RepairWitnesses(MemberCore core, PeerPrograms programs)
     internal static bool Accept(uint hash, (uint? Hash, bool IsConfirmed)[] opinions) =>
         opinions.Contains((hash, true))
         || (opinions.Contains((hash, false))
-            && !Array.Exists(opinions, static one => one is { Hash: not null, IsConfirmed: true }));
+            && !Array.Exists(opinions, static opinion => opinion is { Hash: not null, IsConfirmed: true }));
 
     /// <summary>Asks for hashes like one of the source's. A null stands for no answer.</summary>
     /// <param name="source">The member that sends its database.</param>
@@ -29,9 +29,9 @@ internal sealed class RepairWitnesses(MemberCore core, PeerPrograms programs)
         ClusterMember source, List<(ClusterMember Member, bool IsConfirmed)> peers, KeyValueHash like)
     {
         var isConfirmed = peers.Contains((source, true));
-        var witnesses = peers.FindAll(one => one.Member != source && (one.IsConfirmed || !isConfirmed));
+        var witnesses = peers.FindAll(peer => peer.Member != source && (peer.IsConfirmed || !isConfirmed));
         return witnesses.Count > 0
-            ? Task.WhenAll(witnesses.Select(async one => (await HashAsync(one.Member, like), one.IsConfirmed)))
+            ? Task.WhenAll(witnesses.Select(async peer => (await HashAsync(peer.Member, like), peer.IsConfirmed)))
             : Task.WhenAll(OwnOpinionAsync(source, like));
     }
 
@@ -47,7 +47,8 @@ internal sealed class RepairWitnesses(MemberCore core, PeerPrograms programs)
         return answer.Hash;
     }
 
-    // Its hash shows that the file has arrived unchanged. A snapshot may have replaced its confirmed data meanwhile.
+    // Without a witness, the source's own hash shows that the file has arrived unchanged. A snapshot may have replaced
+    // its confirmed data meanwhile, so it is asked for its standing again.
     private async Task<(uint? Hash, bool IsConfirmed)> OwnOpinionAsync(ClusterMember source, KeyValueHash like) =>
         await HashAsync(source, like) is { } hash && await programs.StandingAsync(source) is { IsConfirmed: true }
             ? (hash, true)

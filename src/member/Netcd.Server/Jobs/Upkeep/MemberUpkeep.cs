@@ -102,18 +102,18 @@ internal sealed class MemberUpkeep : IUpkeep, IDisposable
         });
         Repeat(_hashes.Interval, () =>
         {
-            LogScrub.Look();
+            LogScrub.RunIfDue();
             return Task.CompletedTask;
         });
         if (_core.State.LacksDatabase)
         {
             var repair = new DatabaseRepair(_core, _intake, _programs, _housekeeper, reopen);
-            repair.ShowBan();
-            Repeat(options.ElectionTimeout / 2, repair.LookAsync);
+            repair.ShowLastingObstacle();
+            Repeat(options.ElectionTimeout / 2, repair.TryRepairAsync);
             return;
         }
 
-        Repeat(_hashes.Interval, () => WhileServing(_hashes.LookAsync));
+        Repeat(_hashes.Interval, () => WhileServing(_hashes.CompareIfDueAsync));
         Repeat(options.DowngradeCheckInterval, _versions.EndDowngradeAsync);
         Repeat(options.Corruption.CheckInterval, () => UnlessDamagedAsync(() => WhileLeading(_corruption.CheckAsync)));
         if (AutoCompactor.Kind(options.AutoCompaction, revision()) is { } kind)

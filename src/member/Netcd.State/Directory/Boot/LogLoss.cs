@@ -58,7 +58,8 @@ public sealed class LogLoss(DirectoryOptions options, WalContent content)
         var voters = stored.Committed.View.Configuration.Voters.ToHashSet();
         if (isBehind)
         {
-            voters.UnionWith(MembershipStore.Read(database).Members.Where(one => !one.IsLearner).Select(one => one.Id));
+            voters.UnionWith(
+                MembershipStore.Read(database).Members.Where(member => !member.IsLearner).Select(member => member.Id));
         }
 
         var (isAlone, isAccepted) = (voters.SetEquals([stored.Self]), options.Disk is UnsyncedDisk);

@@ -58,7 +58,7 @@ public sealed class MemberBoot
         }
 
         var formation = _options.Formation ?? NewFormation();
-        Invariant.Check(formation.Members.Any(one => one.Id == formation.Self), $"the cluster lacks this member");
+        Invariant.Check(formation.Members.Any(member => member.Id == formation.Self), $"the cluster lacks this member");
         var metadata = new WalMetadata(formation.Self, formation.ClusterId);
         _report.LogIdentity(metadata, commit: null);
         var backend = _database.Open();

@@ -29,7 +29,7 @@ public sealed class QuarantineStart(
             return;
         }
 
-        // Nobody could repair it, and nobody needs its vote.
+        // No peer could repair the only voter, and nobody needs its vote. So its start fails.
         if (isOnlyVoter)
         {
             ExceptionDispatchInfo.Throw(finding);
@@ -80,7 +80,7 @@ public sealed class QuarantineStart(
         catch (Exception problem) when (!damage.State.ToleratesDamage && snapshots.ReadFailure is null
             && (problem is MemberStartException { NeedsDatabase: true } || DamageKeeper.CauseOf(problem) is not null))
         {
-            // Not if a snapshot file was unreadable: sound files then do not fit together either.
+            // With an unreadable snapshot file, sound files do not fit together either. So that is no finding.
             finding = problem;
         }
 

@@ -32,7 +32,7 @@ internal static class SeparateClusterCheck
             RaftLogLevel.Warning,
             Message,
             ("initial-cluster", Pairs(options.InitialCluster)),
-            ("members-in-data", Pairs(view.Members.Select(static one => new InitialMember(one.Name, one.PeerUrls)))),
+            ("members-in-data", Pairs(view.Members.Select(peer => new InitialMember(peer.Name, peer.PeerUrls)))),
             ("data-dir", options.DataDirectory),
             ("remedy", Remedy));
     }

@@ -25,7 +25,7 @@ public sealed class StartMarks(DirectoryOptions options, string directory)
     /// <exception cref="MemberStartException">This member would vote under an ID that has had a log.</exception>
     public void CheckJoining(ClusterFormation formation)
     {
-        if (!formation.Members.Any(one => one.Id == formation.Self && one.IsLearner))
+        if (!formation.Members.Any(member => member.Id == formation.Self && member.IsLearner))
         {
             Refuse(OfMember(formation.Self), $"vote as {formation.Self} again");
         }
@@ -37,7 +37,7 @@ public sealed class StartMarks(DirectoryOptions options, string directory)
         var disk = options.Disk;
         try
         {
-            foreach (var path in new[] { OfCluster, OfMember(id) }.Where(one => !disk.FileExists(one)))
+            foreach (var path in new[] { OfCluster, OfMember(id) }.Where(mark => !disk.FileExists(mark)))
             {
                 disk.CreateDirectory(directory);
                 disk.Open(path, DiskOpenMode.OpenOrCreate).Dispose();

@@ -52,7 +52,8 @@ public sealed record StartingPoint(Snapshot Snapshot, LogIndex MembersIndex, Log
         var problems = new List<Exception>();
         var file = snapshots.LoadNewest(valid, problems) ?? Snapshot.Empty;
         problems.ForEach(problem => warn(problem.Message));
-        foreach (var record in valid.Where(one => one.Index > file.Metadata.Index).OrderByDescending(one => one.Index))
+        foreach (var record in valid.Where(record => record.Index > file.Metadata.Index)
+            .OrderByDescending(record => record.Index))
         {
             // A record without a database belongs to a leader's snapshot that a crash has interrupted.
             if (record.ConfState is { } configuration && !snapshots.HasFile(record)
@@ -114,5 +115,6 @@ public sealed record StartingPoint(Snapshot Snapshot, LogIndex MembersIndex, Log
     }
 
     private static bool Fits(ConfState configuration, MembershipView view) =>
-        configuration.Voters.Concat(configuration.Learners).Order().SequenceEqual(view.Members.Select(one => one.Id));
+        configuration.Voters.Concat(configuration.Learners).Order()
+            .SequenceEqual(view.Members.Select(member => member.Id));
 }

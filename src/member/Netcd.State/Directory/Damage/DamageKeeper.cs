@@ -13,7 +13,7 @@ namespace Netcd.State.Directory.Damage;
 /// </summary>
 public sealed class DamageKeeper : IDamageSink, IKnownDamage
 {
-    // With more, the database needs a restore. Reads still check every record.
+    // A database with more damaged records needs a restore, so the mark lists no more. Reads still check each.
     private const int RecordsMax = 1000;
 
     private readonly DirectoryOptions _options;
@@ -84,9 +84,16 @@ public sealed class DamageKeeper : IDamageSink, IKnownDamage
     public void FoundSound(LogIndex settled)
     {
         var wasDamaged = _mark.Database is not null;
-        if (Change(mark => !mark.IsQuarantined && (mark.Database is not null || mark.Refused.Any(one => one <= settled))
-            ? mark with { Database = null, Records = [], KnownSince = null, Refused = After(settled, mark) }
-            : mark) && wasDamaged)
+        var isChanged = Change(mark =>
+        {
+            if (mark.IsQuarantined || (mark.Database is null && mark.Refused.All(index => index > settled)))
+            {
+                return mark;
+            }
+
+            return mark with { Database = null, Records = [], KnownSince = null, Refused = After(settled, mark) };
+        });
+        if (isChanged && wasDamaged)
         {
             _options.Log?.Log(RaftLogLevel.Information, "the database has no damaged record any more");
         }
@@ -200,20 +207,23 @@ public sealed class DamageKeeper : IDamageSink, IKnownDamage
         }
     }
 
-    private static LogIndex[] After(LogIndex settled, DamageMark mark) => [.. mark.Refused.Where(one => one > settled)];
+    private static LogIndex[] After(LogIndex settled, DamageMark mark) =>
+        [.. mark.Refused.Where(index => index > settled)];
 
     private void Note(CorruptionException damage)
     {
         var record = damage as DamagedRecordException;
         var isNew = Change(mark =>
-            record is not null && mark.Records.Count < RecordsMax && !mark.Records.Contains(record.Record)
-                ? mark with
-                {
-                    Database = mark.Database ?? damage.Message,
-                    Records = [.. mark.Records, record.Record],
-                    KnownSince = State.Reached,
-                }
-                : mark.Database is null ? mark with { Database = damage.Message } : mark);
+        {
+            var reason = mark.Database ?? damage.Message;
+            if (record is not null && mark.Records.Count < RecordsMax && !mark.Records.Contains(record.Record))
+            {
+                DamagedRecord[] records = [.. mark.Records, record.Record];
+                return mark with { Database = reason, Records = records, KnownSince = State.Reached };
+            }
+
+            return mark.Database is null ? mark with { Database = reason } : mark;
+        });
         if (isNew)
         {
             _options.Log?.Log(

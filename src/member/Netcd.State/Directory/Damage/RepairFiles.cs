@@ -26,14 +26,15 @@ public sealed class RepairFiles(DirectoryOptions options, DataLayout layout, Dam
             return;
         }
 
-        // A snapshot may have overtaken it, so that the entries after it are gone.
+        // The quarantine may have ended, or a snapshot may have deleted the entries after this file.
+        // It is useless then.
         if (damage.Mark is { IsQuarantined: false, RepairedAt: null } || !Reaches(fetched, findSnapshot()))
         {
             disk.DeleteFile(fetched);
             return;
         }
 
-        // First, so that the damaged file is never in place without its mark.
+        // After a crash, the damaged file must not be in place without its mark. So it moves before the mark changes.
         if (disk.FileExists(layout.Database))
         {
             disk.Rename(layout.Database, DamagedIn(layout));

@@ -115,7 +115,10 @@ public sealed record DamageMark
         {
             foreach (var line in Encoding.UTF8.GetString(bytes).Split('\n'))
             {
-                mark = line.Split(' ', 2) is [var name, var rest] ? mark.With(name, rest) : mark;
+                if (line.Split(' ', 2) is [var name, var rest])
+                {
+                    mark = mark.With(name, rest);
+                }
             }
         }
         catch (Exception malformed) when (malformed is FormatException or OverflowException)
@@ -132,7 +135,7 @@ public sealed record DamageMark
         DateTimeOffset.ParseExact(text, "u", CultureInfo.InvariantCulture);
 
     private static string OneLine(string text) =>
-        string.Concat(text.Take(TextLengthMax).Select(static one => char.IsControl(one) ? ' ' : one));
+        string.Concat(text.Take(TextLengthMax).Select(static c => char.IsControl(c) ? ' ' : c));
 
     private DamageMark With(string name, string rest) => (name, rest.Split(' ')) switch
     {
@@ -156,7 +159,7 @@ public sealed record DamageMark
             IsQuarantined ? $"quarantined {FoundAt:u}" : null,
             RepairedAt is null ? null : $"repaired {RepairedAt:u}",
             Log is null ? null : $"log {OneLine(Log)}",
-            .. Records.Select(static one => $"record {one.Revision} {one.Found} {one.Expected}"),
+            .. Records.Select(static record => $"record {record.Revision} {record.Found} {record.Expected}"),
             KnownSince is { } since ? $"since {since.Value}" : null,
             .. Refused.Select(static index => $"refused {index.Value}"),
         ];

@@ -16,7 +16,7 @@ public readonly record struct ForgottenRefusals(LogIndex First, LogIndex Last)
 
     /// <summary>Returns null if the member has forgotten none.</summary>
     public static ForgottenRefusals? Read(IDisk disk, DataLayout layout) =>
-        Around([.. Find(disk, layout).SelectMany(static one => (LogIndex[])[one.First, one.Last])]);
+        Around([.. Find(disk, layout).SelectMany(static range => (LogIndex[])[range.First, range.Last])]);
 
     /// <summary>Widens the range durably. Call it before the mark forgets these entries.</summary>
     public static void Add(IDisk disk, DataLayout layout, IReadOnlyCollection<LogIndex> entries)
@@ -48,7 +48,7 @@ public readonly record struct ForgottenRefusals(LogIndex First, LogIndex Last)
 
     /// <summary>For a new log, in which the same indexes are other entries.</summary>
     internal static void Delete(IDisk disk, DataLayout layout) =>
-        Find(disk, layout).ForEach(one => disk.DeleteFile($"{layout.Member}/{one.Name}"));
+        Find(disk, layout).ForEach(range => disk.DeleteFile($"{layout.Member}/{range.Name}"));
 
     private static ForgottenRefusals? Around(IReadOnlyCollection<LogIndex> entries) =>
         entries.Count == 0 ? null : new(entries.Min(), entries.Max());

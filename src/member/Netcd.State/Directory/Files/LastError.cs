@@ -26,7 +26,7 @@ public sealed class LastError(IDisk disk, string dataDirectory)
     public void Write(DateTimeOffset time, Exception failure) => Try(() =>
     {
         var text = string.Join(": ", Causes(failure).Distinct(StringComparer.Ordinal));
-        var line = string.Concat(text.Take(Bytes).Select(static one => char.IsControl(one) ? ' ' : one));
+        var line = string.Concat(text.Take(Bytes).Select(static c => char.IsControl(c) ? ' ' : c));
         using var file = disk.Open(Path, DiskOpenMode.OpenOrCreate);
         file.Write(0, Pad($"{FirstLine}time {time:u}\nerror {line}"));
         file.SyncData();

@@ -65,8 +65,8 @@ public sealed record RecoveryMark(ulong ClusterId, MemberId Self, LogIndex Index
     /// <summary>Call it behind the barrier of <see cref="UnfinishedRecovery"/>, which hides half of a file.</summary>
     public void Write(IDisk disk, DataLayout layout)
     {
-        var lines = Former.Select(static one => $"{(one.WasSeen ? "seen" : "down")} {one.Id} "
-            + string.Join(' ', one.PeerUrls.Prepend(one.Name).Select(Uri.EscapeDataString)) + "\n");
+        var lines = Former.Select(static former => $"{(former.WasSeen ? "seen" : "down")} {former.Id} "
+            + string.Join(' ', former.PeerUrls.Prepend(former.Name).Select(Uri.EscapeDataString)) + "\n");
         using var file = disk.Open(PathIn(layout), DiskOpenMode.Create);
         var head = $"{Version} {ClusterId:x} {Self} {Index.Value:x}\n";
         file.Write(0, Encoding.UTF8.GetBytes(head + string.Concat(lines)));

@@ -20,13 +20,19 @@ internal sealed class AuthGuard(MemberRemains remains, StateCopy copy, MemberPar
         using var section = parts.Backend.EnterWrite();
         if (!wasOn)
         {
-            notes.Unverified.AddRange(hasLostEntries || copy.State.Buckets.Damaged.Contains(BucketId.Auth)
-                ? ["AUTHENTICATION IS OFF in the snapshot, and what is lost could have turned it on."]
-                : []);
+            if (hasLostEntries || copy.State.Buckets.Damaged.Contains(BucketId.Auth))
+            {
+                notes.Unverified.Add(
+                    "AUTHENTICATION IS OFF in the snapshot, and what is lost could have turned it on.");
+            }
         }
         else if (auth.State.FindUser(AuthUser.Root) is { IsRoot: true })
         {
-            notes.Unverified.AddRange(isOn ? [] : ["Authentication is turned on, because the log has signs of it."]);
+            if (!isOn)
+            {
+                notes.Unverified.Add("Authentication is turned on, because the log has signs of it.");
+            }
+
             auth.Enable();
         }
         else if (mayDisable)
@@ -49,7 +55,7 @@ internal sealed class AuthGuard(MemberRemains remains, StateCopy copy, MemberPar
         var isSwitchLost = buckets.Damaged.Contains(BucketId.Auth);
         var signs = new AuthSigns(parts.Auth) { IsOn = copy.LacksUsers && buckets.HasAuthentication };
 
-        // A sound state knows better than the entries before it, of which the one that turned it off may be lost.
+        // The entry that turned it off may be lost. So if the state is sound, only later entries count.
         var isSwitchSound = !isSwitchLost
             && (copy.State.Seal is not null || signs.IsOn || remains.Log.Holes(LogIndex.Zero, copy.State.Index)
                 .Exists(static hole => hole.First.Value > 1));

@@ -44,10 +44,10 @@ internal sealed class GuessedKeys
 
     /// <summary>The keys that the replay has left out, although they may have existed.</summary>
     internal IEnumerable<byte[]> Missing => _guesses.Dictionary
-        .Where(one => one.Value is { IsTouched: true } and ({ WasLive: true } or { IsPutLeftOut: true })
-            && !TryFind(one.Key, out _))
-        .Select(static one => one.Key)
-        .Union(_copy.FilledDeletions.Where(IsUnconfirmed).Select(static one => one.Key), KeyComparer.Instance);
+        .Where(pair => pair.Value is { IsTouched: true } and ({ WasLive: true } or { IsPutLeftOut: true })
+            && !TryFind(pair.Key, out _))
+        .Select(static pair => pair.Key)
+        .Union(_copy.FilledDeletions.Where(IsUnconfirmed).Select(static found => found.Key), KeyComparer.Instance);
 
     private bool IsInPast => Index <= _copy.State.Index;
 
@@ -116,7 +116,11 @@ internal sealed class GuessedKeys
             return wanted == entry.Version || (wanted > entry.Version && mayHaveLostWrite);
         }
 
-        SeenRevision = wanted < RecordSurvey.RevisionMax >> 8 ? Math.Max(SeenRevision, wanted) : SeenRevision;
+        if (wanted < RecordSurvey.RevisionMax >> 8)
+        {
+            SeenRevision = Math.Max(SeenRevision, wanted);
+        }
+
         if (compare.Target == CompareTarget.Create)
         {
             return isOwnWrite || !isLive || wanted == entry.CreateRevision;
@@ -160,7 +164,7 @@ internal sealed class GuessedKeys
     /// <summary>Deletes the keys whose values are known to be wrong, unless the log has replaced them.</summary>
     internal void DeleteDamaged()
     {
-        foreach (var (revision, record) in _copy.Suspects.Where(static one => one.Value.Checksum is not null))
+        foreach (var (revision, record) in _copy.Suspects.Where(static suspect => suspect.Value.Checksum is not null))
         {
             if (TryFind(record.Key, out var entry) && entry.Modified == revision)
             {
@@ -172,12 +176,19 @@ internal sealed class GuessedKeys
     }
 
     /// <summary>Returns why a live key may be wrong; null if only lost writes could have made it so.</summary>
-    internal KeyDoubt? DoubtOf(ReadOnlySpan<byte> key, Revision modified) =>
-        _guesses.TryGetValue(key, out var guess) && guess.IsChanged ? KeyDoubt.Guessed
-        : guess?.IsSuspect ?? (_copy.Suspects.ContainsKey(modified) || _copy.State.HasHiddenDamage) ? KeyDoubt.Damaged
-        : MayBeCompacted(modified) || MayBeForeign(modified, guess) ? KeyDoubt.Revived
-        : guess is { IsTouched: true } ? KeyDoubt.Guessed
-        : null;
+    internal KeyDoubt? DoubtOf(ReadOnlySpan<byte> key, Revision modified)
+    {
+        _guesses.TryGetValue(key, out var guess);
+        return guess switch
+        {
+            { IsChanged: true } => KeyDoubt.Guessed,
+            { IsSuspect: true } => KeyDoubt.Damaged,
+            null when _copy.Suspects.ContainsKey(modified) || _copy.State.HasHiddenDamage => KeyDoubt.Damaged,
+            _ when MayBeCompacted(modified) || MayBeForeign(modified, guess) => KeyDoubt.Revived,
+            { IsTouched: true } => KeyDoubt.Guessed,
+            _ => null,
+        };
+    }
 
     // Without its meta bucket, a state does not tell how far it was compacted.
     private bool MayBeCompacted(Revision modified) => RecordGap.AnyHas(_copy.Gaps, modified)

@@ -52,7 +52,7 @@ internal sealed class GuessedLeases(MemberParts parts, StateCopy copy, GuessedKe
 
     internal void Revoke(LeaseId id)
     {
-        // If the state has the lease, it was granted again later.
+        // This revocation is older than the state, which has the lease. So it was granted again later, and stays.
         if (IsInPast && !copy.LacksLeases && !_assumed.Contains(id) && parts.Lessor.Contains(id))
         {
             return;
@@ -76,9 +76,9 @@ internal sealed class GuessedLeases(MemberParts parts, StateCopy copy, GuessedKe
     /// <summary>Ends the leases that the sound bucket of the state lacks, with their keys.</summary>
     internal void ReachState()
     {
-        foreach (var id in copy.LacksLeases ? [] : _assumed.ToList())
+        if (!copy.LacksLeases)
         {
-            Revoke(id);
+            _assumed.ToList().ForEach(Revoke);
         }
 
         IsInPast = false;

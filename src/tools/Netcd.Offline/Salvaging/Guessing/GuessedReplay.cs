@@ -95,7 +95,7 @@ internal sealed class GuessedReplay
                 break;
         }
 
-        _store.Tidy();
+        _store.Flush();
     }
 
     // Returns the oldest record of the state that an entry has written after the last hole in the log.
@@ -107,7 +107,11 @@ internal sealed class GuessedReplay
         foreach (var entry in work.Read("comparing the database with the log", log, LogIndex.Zero, last))
         {
             Keys.Index = entry.Index;
-            writes += LoggedWrites.MayChangeKeys(entry) ? 1 : 0;
+            if (LoggedWrites.MayChangeKeys(entry))
+            {
+                writes++;
+            }
+
             var mayAnchor = entry.Index > unbrokenAfter && LoggedWrites.IsUpdate(entry);
             var reader = _parts.Store.BeginWrite();
             LoggedWrites.VisitPuts(entry, (in PutRequestView put, bool _) =>
@@ -118,13 +122,14 @@ internal sealed class GuessedReplay
                 }
             });
             reader.End();
-            _store.Tidy();
+            _store.Flush();
         }
 
         // A put may repeat an old value. Then too few entries follow it for the revisions that follow the record.
         var newest = _copy.State.Surveyed?.Last.Main ?? 0;
-        return anchors.Where(one => Keys.IsUnique(one.Key) && writes - one.Writes >= newest - one.Revision.Main)
-            .Select(static one => one.Revision).DefaultIfEmpty(RecordGap.End).Min();
+        return anchors
+            .Where(anchor => Keys.IsUnique(anchor.Key) && writes - anchor.Writes >= newest - anchor.Revision.Main)
+            .Select(static anchor => anchor.Revision).DefaultIfEmpty(RecordGap.End).Min();
     }
 
     private void ApplyOther(in Entry entry, in InternalRequestView request)
@@ -138,7 +143,7 @@ internal sealed class GuessedReplay
         }
     }
 
-    // The request's revision of the users, and the alarms, can be compared only with those of its own time.
+    // The users and alarms of an earlier time are unknown. So only a request after the state gets all checks.
     private bool IsAllowed(InternalRequestView request)
     {
         var users = _parts.Auth.State;
@@ -173,8 +178,9 @@ internal sealed class GuessedReplay
             },
             request.Message,
             isChosen: true);
-        isAllowed = isAllowed && _writes.TrueForAll(one =>
-            !one.IsChosen || one.Kind != RequestOpKind.Put || Leases.Admit(PutRequestView.Parse(one.Message).Lease));
+        isAllowed = isAllowed && _writes.TrueForAll(write =>
+            !write.IsChosen || write.Kind != RequestOpKind.Put
+                || Leases.Admit(PutRequestView.Parse(write.Message).Lease));
         foreach (var (kind, message, isChosen) in _writes)
         {
             if (kind == RequestOpKind.Put)
@@ -188,7 +194,7 @@ internal sealed class GuessedReplay
         }
 
         transaction.End();
-        _compared.ForEach(one => Keys.Passed(one.Key, one.Revision));
+        _compared.ForEach(compare => Keys.Passed(compare.Key, compare.Revision));
     }
 
     private void Decide(WriteView view, RequestOpKind kind, ReadOnlySpan<byte> message, bool isChosen)
@@ -246,8 +252,12 @@ internal sealed class GuessedReplay
 
     private void Delete(WriteTransaction transaction, in DeleteRangeRequestView deletion, bool isChosen)
     {
-        List<byte[]> keys = deletion.RangeEnd.IsEmpty ? [deletion.Key.ToArray()] : [];
-        if (keys.Count == 0)
+        List<byte[]> keys = [];
+        if (deletion.RangeEnd.IsEmpty)
+        {
+            keys.Add(deletion.Key.ToArray());
+        }
+        else
         {
             var index = _parts.Store.State.Index;
             using var cursor = index.OpenCursor(deletion.Key, deletion.RangeEnd, transaction.Revision);

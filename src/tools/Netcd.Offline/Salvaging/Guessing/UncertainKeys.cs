@@ -21,13 +21,14 @@ internal sealed class UncertainKeys(IDiskFile file)
 
     internal List<(string Kind, KeyDoubt Doubt, long Keys)> Counts =>
     [
-        .. _counts.Select(static one => (one.Key.Kind, one.Key.Doubt, one.Value))
-            .OrderBy(static one => one.Doubt).ThenBy(static one => one.Kind, StringComparer.Ordinal),
+        .. _counts.Select(static count => (count.Key.Kind, count.Key.Doubt, count.Value))
+            .OrderBy(static count => count.Doubt).ThenBy(static count => count.Kind, StringComparer.Ordinal),
     ];
 
     internal List<(byte[] Key, KeyDoubt Doubt)> Examples =>
     [
-        .. _examples.OrderBy(static one => one.Key).SelectMany(static one => one.Value.Select(key => (key, one.Key)))
+        .. _examples.OrderBy(static pair => pair.Key)
+            .SelectMany(static pair => pair.Value.Select(key => (key, pair.Key)))
             .Take(ExamplesMax),
     ];
 
@@ -63,7 +64,11 @@ internal sealed class UncertainKeys(IDiskFile file)
         var kind = RegistryKey.TryParse(Encoding.UTF8.GetString(key), RegistryKey.DefaultPrefix, out var place)
             ? place.Resource + (place.Group.Length > 0 ? $".{place.Group}" : "")
             : "";
-        kind = _counts.Count < KindsMax || _counts.ContainsKey((kind, doubt)) ? kind : "";
+        if (_counts.Count >= KindsMax && !_counts.ContainsKey((kind, doubt)))
+        {
+            kind = "";
+        }
+
         _counts[(kind, doubt)] = _counts.GetValueOrDefault((kind, doubt)) + 1;
         _examples.TryAdd(doubt, []);
         if (_examples[doubt].Count < ExamplesMax)

@@ -21,13 +21,13 @@ internal readonly record struct LaterPages(bool AreSure, bool ArePossible)
             return default;
         }
 
-        // A put has its revision twice, so that no flipped bit has made it. A tombstone has it once.
+        // A flipped bit can raise a revision. A put stores its revision twice, so it is proof, but a tombstone is not.
         var (log, reached) = (remains.Log, revision ?? state.Surveyed?.Last.Main ?? 0);
-        var search = LeafSearch.FindRecords(work, [pages], one => one.Main > reached);
+        var search = LeafSearch.FindRecords(work, [pages], found => found.Main > reached);
         var hasPut = search.LastPut() is { } put && (revision is not null || !IsIn(work, log, put));
         var term = log.TermAt(log.LastReadable) ?? default;
         var hasRoot = search.Roots.Select(root => SmallBuckets.Read(pages, root, null))
-            .Any(one => one.Index > remains.Last && (one.Term.Value == 0 || one.Term >= term));
+            .Any(buckets => buckets.Index > remains.Last && (buckets.Term.Value == 0 || buckets.Term >= term));
 
         // The free pages of a snapshot that was saved during writes have later records of its cluster.
         return new(hasPut && log.BeginsEmpty, hasPut || hasRoot || (revision is not null && search.HasTombstone));

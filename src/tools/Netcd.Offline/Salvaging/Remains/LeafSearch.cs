@@ -26,12 +26,12 @@ internal sealed class LeafSearch : ISalvageVisitor
         (_files, _isWanted) = (files, isWanted);
 
     /// <summary>The size of all copies.</summary>
-    internal long Bytes => _copies.Sum(static one => (long)one.Bytes);
+    internal long Bytes => _copies.Sum(static copy => (long)copy.Bytes);
 
     /// <summary>The leaves of the first file that have buckets, each of which was the root of a commit.</summary>
     internal List<FoundRoot> Roots { get; } = [];
 
-    internal bool HasTombstone => _copies.Exists(static one => one.IsTombstone);
+    internal bool HasTombstone => _copies.Exists(static copy => copy.IsTombstone);
 
     internal static List<FoundRoot> FindRoots(SalvageWork work, DamagedPages pages) =>
         FindRecords(work, [pages], static _ => false).Roots;
@@ -50,10 +50,11 @@ internal sealed class LeafSearch : ISalvageVisitor
 
     /// <summary>Returns the copy of a put with the highest revision; null if there is none.</summary>
     internal byte[]? LastPut() =>
-        _copies.FindLastIndex(static one => !one.IsTombstone) is >= 0 and var last ? Read(_copies[last]) : null;
+        _copies.FindLastIndex(static copy => !copy.IsTombstone) is >= 0 and var last ? Read(_copies[last]) : null;
 
     /// <summary>Returns every copy, in ascending order.</summary>
-    internal IEnumerable<(Revision Revision, byte[] Stored)> All() => _copies.Select(one => (one.Revision, Read(one)));
+    internal IEnumerable<(Revision Revision, byte[] Stored)> All() =>
+        _copies.Select(copy => (copy.Revision, Read(copy)));
 
     /// <summary>
     /// Returns one copy of each record, in ascending order. It leaves out a record if a leaf has earlier and later

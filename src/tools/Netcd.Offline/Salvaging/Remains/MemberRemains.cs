@@ -26,7 +26,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
     private const string NewestName = "the database";
 
     private readonly IDisk _disk = work.Tools.Disk;
-    private readonly List<ForgivingFile> _files = [];
+    private readonly List<ZeroFilledFile> _files = [];
     private StoreSource? _backup;
 
     internal DataLayout Layout { get; } = new(options.DataDirectory, options.WalDirectory);
@@ -52,8 +52,9 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
 
     /// <summary>The last entry that any file tells of.</summary>
     internal LogIndex Last => States
-        .Where(static one => !one.Buckets.Damaged.Contains(BucketId.Meta) && (one.IsOwn || one.Doubts.Count == 0))
-        .Select(static one => one.Index).Append(Log.Last).Max();
+        .Where(static state => !state.Buckets.Damaged.Contains(BucketId.Meta)
+            && (state.IsOwn || state.Doubts.Count == 0))
+        .Select(static state => state.Index).Append(Log.Last).Max();
 
     /// <summary>Why the backup may be of another history; null if it is not, or there is none.</summary>
     internal string? BackupDoubt { get; private set; }
@@ -64,7 +65,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
     /// <summary>What is wrong with the files, apart from the records of the states.</summary>
     internal List<string> Problems { get; } = [];
 
-    internal IEnumerable<string> ReadFailures => _files.Select(static one => one.Failure).OfType<string>();
+    internal IEnumerable<string> ReadFailures => _files.Select(static file => file.Failure).OfType<string>();
 
     private bool HasSoundEnd => Log is { Runs.Count: > 0, OddEnd: null, IsEndLost: false };
 
@@ -101,13 +102,21 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         }
 
         AddBackup();
-        States.AddRange(Log.BeginsEmpty ? [FoundState.Empty()] : []);
+        if (Log.BeginsEmpty)
+        {
+            States.Add(FoundState.Empty());
+        }
 
-        // A range beyond the log is left over from an earlier one.
-        Forgotten = Mark.IsLost ? new(new LogIndex(1), Last)
-            : ForgottenRefusals.Read(_disk, Layout) is { } range && range.First <= Last ? range
-            : null;
-        Problems.AddRange(Mark.IsLost ? [$"{DamageMark.PathIn(Layout)} cannot be read"] : []);
+        if (Mark.IsLost)
+        {
+            Problems.Add($"{DamageMark.PathIn(Layout)} cannot be read");
+            Forgotten = new(new LogIndex(1), Last);
+        }
+        else if (ForgottenRefusals.Read(_disk, Layout) is { } range && range.First <= Last)
+        {
+            // A range that begins after the log is left over from an earlier log.
+            Forgotten = range;
+        }
     }
 
     /// <summary>Whether a replay onto a state may carry out entries that the member has refused.</summary>
@@ -115,7 +124,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
 
     /// <summary>Returns the member as its snapshot files list it, newest first.</summary>
     internal IEnumerable<ClusterMember> FindSelf() => SnapshotFolder().Where(static name => name.EndsWith(".snap"))
-        .Reverse().SelectMany(MembersIn).Where(one => one.Id == Self);
+        .Reverse().SelectMany(MembersIn).Where(member => member.Id == Self);
 
     public void Dispose()
     {
@@ -136,9 +145,9 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
     private IReadOnlyList<string> SnapshotFolder() =>
         _disk.DirectoryExists(Layout.Snapshots) ? _disk.List(Layout.Snapshots) : [];
 
-    private ForgivingFile Open(IDisk disk, string path)
+    private ZeroFilledFile Open(IDisk disk, string path)
     {
-        _files.Add(new ForgivingFile(disk.Open(path, DiskOpenMode.Read)));
+        _files.Add(new ZeroFilledFile(disk.Open(path, DiskOpenMode.Read)));
         return _files[^1];
     }
 
@@ -174,7 +183,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         var salvage = new LogSalvage();
         var names = _disk.DirectoryExists(Layout.Wal) ? SegmentList.All(_disk, Layout.Wal) : [];
         var segments = names.ConvertAll(name => Open(_disk, $"{Layout.Wal}/{name}"));
-        var (done, total) = (0L, segments.Sum(static one => one.Length));
+        var (done, total) = (0L, segments.Sum(static file => file.Length));
         for (var i = 0; i < names.Count; i++)
         {
             salvage.Add(names[i], segments[i], isLast: i == names.Count - 1);
@@ -183,7 +192,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
 
         foreach (var name in SnapshotFolder().Where(static name => SegmentName.HasForm(name, ".snap")))
         {
-            var numbers = name[..^".snap".Length].Split('-').Select(static one => Convert.ToUInt64(one, 16)).ToList();
+            var numbers = name[..^".snap".Length].Split('-').Select(static part => Convert.ToUInt64(part, 16)).ToList();
             salvage.AddSnapshotFile(new Term(numbers[0]), new LogIndex(numbers[1]));
         }
 
@@ -201,7 +210,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         Self = Log.Metadata.IsEmpty ? default : WalMetadata.Decode(Log.Metadata.Span, Layout.Wal).MemberId;
     }
 
-    private void AddOwn(ForgivingFile? file)
+    private void AddOwn(ZeroFilledFile? file)
     {
         if (file is null)
         {
@@ -221,12 +230,16 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         {
             var name = root == pages.Roots[0] ? NewestName : "the database's previous commit";
             var found = StateOf(name, pages, root, isOwn: true);
-            Problems.AddRange(found is [] && root == pages.Roots[0] ? [$"{file.Path}: its root cannot be used"] : []);
-            var newer = States.Find(static one => !one.Buckets.Damaged.Contains(BucketId.Meta));
-            States.AddRange(found.Where(one => newer is null || one.Index <= newer.Index));
+            if (found is [] && root == pages.Roots[0])
+            {
+                Problems.Add($"{file.Path}: its root cannot be used");
+            }
+
+            var newer = States.Find(static state => !state.Buckets.Damaged.Contains(BucketId.Meta));
+            States.AddRange(found.Where(state => newer is null || state.Index <= newer.Index));
         }
 
-        // Each of the two meta pages may be the newer one.
+        // A damaged meta page may have been the newer one, so the last commit is known only if both are sound.
         WithoutLastCommit = pages.Roots.Count < 2 || States is not [{ Name: NewestName } newest, ..]
             || newest.Buckets.Damaged.Contains(BucketId.Meta) ? pages : null;
         if (States.Count == 0 || (WithoutLastCommit is not null && Log.BeginsEmpty))
@@ -234,10 +247,10 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
             // After a restore, a root that is ahead of the log may be the old cluster's.
             var found = LeafSearch.FindRoots(work, pages)
                 .SelectMany(root => StateOf("a state in the database's pages", pages, root, isOwn: true))
-                .Where(one => Log.Runs.Count == 0
-                    || (one.Index > Log.Last ? Log.BeginsEmpty : States.Count == 0 && FitsTerm(one)))
-                .Where(one => !States.Exists(known => known.Index >= one.Index))
-                .OrderByDescending(static one => one.Index).Take(SearchedRootsMax).ToList();
+                .Where(state => Log.Runs.Count == 0
+                    || (state.Index > Log.Last ? Log.BeginsEmpty : States.Count == 0 && FitsTerm(state)))
+                .Where(state => !States.Exists(known => known.Index >= state.Index))
+                .OrderByDescending(static state => state.Index).Take(SearchedRootsMax).ToList();
             States.InsertRange(0, found);
         }
 
@@ -250,8 +263,15 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
                 HasOddIndex = true;
             }
 
-            state.Doubts.AddRange(FitsTerm(state) ? [] : ["The database's term differs from that in the log."]);
-            state.Doubts.AddRange(Mark.IsQuarantined ? [$"The member was in quarantine: {Mark.Database}."] : []);
+            if (!FitsTerm(state))
+            {
+                state.Doubts.Add("The database's term differs from that in the log.");
+            }
+
+            if (Mark.IsQuarantined)
+            {
+                state.Doubts.Add($"The member was in quarantine: {Mark.Database}.");
+            }
         }
     }
 
@@ -292,8 +312,12 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
                 + "the member's files. Name another backup, or none");
         }
 
-        BackupDoubt = puts.Agree && state.Index <= Last ? null : "The log does not prove that it continues the backup.";
-        state.Doubts.AddRange(BackupDoubt is null ? [] : [BackupDoubt]);
+        if (!puts.Agree || state.Index > Last)
+        {
+            BackupDoubt = "The log does not prove that it continues the backup.";
+            state.Doubts.Add(BackupDoubt);
+        }
+
         States.Add(state);
         Databases.Add(pages);
     }

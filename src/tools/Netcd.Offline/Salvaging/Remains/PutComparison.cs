@@ -71,23 +71,25 @@ internal sealed class PutComparison
             else if (_records[next].Revision > compacted)
             {
                 // After the last compaction, the state has every put that has succeeded.
-                (unexplained, sinceMatch) = _puts[at].IsConditional
-                    ? (unexplained, sinceMatch)
-                    : (unexplained + 1, sinceMatch + 1);
                 failures++;
+                if (!_puts[at].IsConditional)
+                {
+                    unexplained++;
+                    sinceMatch++;
+                }
             }
         }
 
         // Without a compaction, a state that had applied any put of the log would still have it.
-        LogHasMore |= compacted == 0 && _puts.Count > 0 && !_puts.Select(static one => one.Hash)
-            .Intersect(_records.Select(static one => one.Hash)).Any();
+        LogHasMore |= compacted == 0 && _puts.Count > 0 && !_puts.Select(static put => put.Hash)
+            .Intersect(_records.Select(static record => record.Hash)).Any();
         Contradict = (sinceMatch > 0 && sinceMatch >= matched.Count) || (matched.Count == 0 && failures > FailuresMax);
-        matched.ExceptWith(Repeated(_puts.Select(static one => one.Hash)));
-        matched.ExceptWith(Repeated(_records.Select(static one => one.Hash)));
+        matched.ExceptWith(Repeated(_puts.Select(static put => put.Hash)));
+        matched.ExceptWith(Repeated(_records.Select(static record => record.Hash)));
         Agree = unexplained == 0 && failures <= FailuresMax && matched.Count > 0;
 
         List<ulong> Repeated(IEnumerable<ulong> hashes) =>
-            [.. hashes.Where(matched.Contains).CountBy(static one => one).Where(static one => one.Value > 1)
-                .Select(static one => one.Key)];
+            [.. hashes.Where(matched.Contains).CountBy(static hash => hash).Where(static count => count.Value > 1)
+                .Select(static count => count.Key)];
     }
 }

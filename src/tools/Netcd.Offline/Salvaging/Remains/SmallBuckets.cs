@@ -50,7 +50,7 @@ internal sealed class SmallBuckets
         var (outline, others) = (0UL, 0UL);
         foreach (var id in Enum.GetValues<BucketId>())
         {
-            var header = names.Entries.Find(one => Buckets.IdOf(one.Key) == id).Value;
+            var header = names.Entries.Find(entry => Buckets.IdOf(entry.Key) == id).Value;
             if (id == BucketId.Key)
             {
                 buckets.KeyBucket = header;
@@ -65,7 +65,10 @@ internal sealed class SmallBuckets
                 list.HasLoss |= !IsValid(id, key, value) || !buckets[id].TryAdd(key, value);
             }
 
-            buckets.Damaged.UnionWith(list.HasLoss ? [id] : []);
+            if (list.HasLoss)
+            {
+                buckets.Damaged.Add(id);
+            }
         }
 
         if (seal is not null)
@@ -132,7 +135,7 @@ internal sealed class SmallBuckets
 
         public bool HasLoss { get; set; }
 
-        // A damaged id may lead into the records, which would not fit into memory.
+        // A damaged page ID may lead into bucket key, which would not fit into memory. So its records are skipped.
         public void Visit(in FoundEntry entry)
         {
             if (RevisionKey.TryRead(entry.Key, out _, out _) && entry.Key[0] == 0)

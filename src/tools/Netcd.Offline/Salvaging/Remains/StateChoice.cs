@@ -4,7 +4,8 @@ namespace Netcd.Offline.Salvaging.Remains;
 internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
 {
     private readonly List<FoundState> _left =
-        [.. remains.States.OrderBy(static one => one.Doubts.Count > 0).ThenByDescending(static one => one.Index)];
+        [.. remains.States.OrderBy(static state => state.Doubts.Count > 0)
+            .ThenByDescending(static state => state.Index)];
 
     /// <summary>Returns the best state that was not returned before.</summary>
     internal FoundState Next()
@@ -16,26 +17,29 @@ internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
 
     private FoundState Choose()
     {
-        // What a lost entry has done is unknown for every key, so that is the worst loss.
+        // A lost entry may have changed any key. So the states that need the fewest lost entries are best.
         var fewest = _left.Select(LostEntries).DefaultIfEmpty(ulong.MaxValue).Min();
-        var best = _left.FindAll(one => LostEntries(one) == fewest);
+        var best = _left.FindAll(state => LostEntries(state) == fewest);
         var isDatabaseLost = remains.Databases is [{ Count: > 2 } own, ..] && own.File.Path == remains.Layout.Database
-            && (own.Roots.Count == 0 || !remains.States.Exists(static one => one.IsOwn));
+            && (own.Roots.Count == 0 || !remains.States.Exists(static state => state.IsOwn));
         if (best.Count == 0 || (fewest > 0 && isDatabaseLost && HasLaterRecords(best[0])))
         {
             return FoundState.Unknown("single pages and entries", remains.Last);
         }
 
-        // A replay over refusals guesses only keys, so it is better than a state that has lost users or leases.
-        best = remains.Forgotten is not null
-            && best.FindAll(one => !remains.PrecedesRefusals(one) && one.Buckets.Damaged.Count == 0) is [_, ..] later
-            ? later
-            : best;
-        return best.Find(one => one.Doubts.Count == 0 && one.HasChecksum && IsWhole(one))
-            ?? best.Find(one => (one.IsOwn || one.Doubts.Count == 0) && IsWhole(one))
-            ?? best.OrderBy(static one => !one.IsOwn && one.Doubts.Count > 0)
-                .ThenBy(static one => one.Buckets.Damaged.Count > 0).ThenBy(static one => !one.AreRecordsChecked)
-                .ThenBy(one => Survey(one).Gaps.Count).First();
+        // A replay over refused entries must guess, so a later state is better. Not if that has lost users or leases.
+        var later = best.FindAll(state => !remains.PrecedesRefusals(state) && state.Buckets.Damaged.Count == 0);
+        if (remains.Forgotten is not null && later.Count > 0)
+        {
+            best = later;
+        }
+
+        return best.Find(state => state.Doubts.Count == 0 && state.HasChecksum && IsWhole(state))
+            ?? best.Find(state => (state.IsOwn || state.Doubts.Count == 0) && IsWhole(state))
+            ?? best.OrderBy(static state => !state.IsOwn && state.Doubts.Count > 0)
+                .ThenBy(static state => state.Buckets.Damaged.Count > 0)
+                .ThenBy(static state => !state.AreRecordsChecked)
+                .ThenBy(state => Survey(state).Gaps.Count).First();
     }
 
     private ulong LostEntries(FoundState state) => remains.Log.Holes(state.Index, remains.Last)
@@ -49,6 +53,6 @@ internal sealed class StateChoice(SalvageWork work, MemberRemains remains)
     private bool HasLaterRecords(FoundState state)
     {
         var last = Survey(state).Last;
-        return LeafSearch.FindRecords(work, [remains.Databases[0]], one => one > last).Bytes > 0;
+        return LeafSearch.FindRecords(work, [remains.Databases[0]], found => found > last).Bytes > 0;
     }
 }

@@ -5,29 +5,34 @@ using Netcd.Store.Schema;
 namespace Netcd.Offline.Salvaging.Remains;
 
 /// <summary>Finds the right bytes of records whose checksums are known: in the log, or in other pages.</summary>
-internal static class ValueMending
+internal static class ValueRepair
 {
     internal static Dictionary<Revision, byte[]> Find(
         SalvageWork work, MemberRemains remains, FoundState state, Dictionary<Revision, SuspectRecord> suspects)
     {
         var found = new Dictionary<Revision, byte[]>();
-        var wanted = suspects.Where(static one => one.Value.Checksum is not null).ToDictionary();
+        var wanted = suspects.Where(static suspect => suspect.Value.Checksum is not null).ToDictionary();
         if (wanted.Count == 0)
         {
             return found;
         }
 
-        var byKey = wanted.GroupBy(static one => one.Value.Key, KeyComparer.Instance)
-            .ToDictionary(static one => one.Key, KeyComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
+        var byKey = wanted.GroupBy(static suspect => suspect.Value.Key, KeyComparer.Instance)
+            .ToDictionary(static group => group.Key, KeyComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
         foreach (var entry in work.Read("searching the log", remains.Log, LogIndex.Zero, state.Index))
         {
             LoggedWrites.VisitPuts(entry, (in PutRequestView put, bool _) =>
             {
-                foreach (var (revision, one) in byKey.TryGetValue(put.Key, out var some) ? some.ToList() : [])
+                if (!byKey.TryGetValue(put.Key, out var records))
                 {
-                    var size = StoredKeyValue.SizeOf(put.Key.Length, put.Value.Length, one.Version, one.Lease);
+                    return;
+                }
+
+                foreach (var (revision, record) in records)
+                {
+                    var size = StoredKeyValue.SizeOf(put.Key.Length, put.Value.Length, record.Version, record.Lease);
                     var stored = new byte[size];
-                    StoredKeyValue.Write(stored, put.Key, put.Value, one.Version, one.Lease);
+                    StoredKeyValue.Write(stored, put.Key, put.Value, record.Version, record.Lease);
                     Offer(revision, stored);
                 }
             });

@@ -6,7 +6,7 @@ namespace Netcd.Offline.Salvaging.Remains;
 /// A file that is only read, and gives zeros for the blocks that the disk cannot read. The rest of the file may be all
 /// that is left of the data.
 /// </summary>
-internal sealed class ForgivingFile(IDiskFile file) : IDiskFile
+internal sealed class ZeroFilledFile(IDiskFile file) : IDiskFile
 {
     private const int BlockBytes = 4096;
 
