@@ -499,7 +499,7 @@ public sealed class Member : IMember, IDisposable
             LeaderProgram = new LeaderProgram(_core, peers),
             LogCompleted = () =>
             {
-                LossMark.Delete(options.Disk, _core.Layout);
+                _core.Layout.LossMark.Delete(options.Disk);
                 State.NoteLogComplete();
             },
             LogLost = (lost, last) =>

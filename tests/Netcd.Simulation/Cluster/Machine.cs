@@ -101,6 +101,7 @@ internal sealed class Machine(World world, int index, Prng prng)
             Disk.ForgetProcess();
         }
 
+        FileNameCheck.Check(world, Disk);
         if (HasCrashed)
         {
             world.Cluster.OnCrashed(this);

@@ -60,7 +60,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
 
     public void BeforeStart(Machine machine)
     {
-        if (machine.Disk.FileExists(RepairFiles.FetchedIn(Layout)))
+        if (machine.Disk.FileExists(Layout.Fetched))
         {
             CrashSoon(machine, changesMax: 20);
         }
@@ -233,7 +233,7 @@ internal sealed class DatabaseDamages(World world, Prng prng)
             world.Tally.Add("repairs");
             _suspects.Remove(machine);
             _unrepaired.Remove(machine);
-            if (!run.Disk.FileExists(RepairFiles.DamagedIn(Layout)))
+            if (!run.Disk.FileExists(Layout.Damaged))
             {
                 world.Fail("repair", $"{machine.Name} has not kept its damaged database");
             }

@@ -29,7 +29,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
     private readonly IDisk _disk = tools.Disk;
     private readonly string _root = Full(options.DataDirectory);
 
-    private string Stage => $"{_root}/{UnfinishedRestore.DirectoryName}";
+    private string Stage => $"{_root}/{DataLayout.RestoreFolder}";
 
     private string Barrier => _root + "/member";
 
@@ -173,7 +173,7 @@ public sealed class BackupRestore(OfflineTools tools, RestoreOptions options)
     {
         "lost+found" => true,
         "member" => _disk.FileExists(Barrier) && IsEmpty(Barrier),
-        UnfinishedRestore.DirectoryName => _disk.DirectoryExists(Stage) && _disk.List(Stage).Count == 0,
+        DataLayout.RestoreFolder => _disk.DirectoryExists(Stage) && _disk.List(Stage).Count == 0,
         _ => false,
     });
 

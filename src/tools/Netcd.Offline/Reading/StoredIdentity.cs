@@ -23,7 +23,7 @@ public sealed record StoredIdentity(string ClusterId, string MemberId)
         var layout = new DataLayout(dataDirectory, walDirectory is "" ? null : walDirectory);
         return Try(() =>
         {
-            var log = disk.DirectoryExists(UnfinishedRecovery.Barrier(layout))
+            var log = disk.DirectoryExists(layout.RecoveryBarrier)
                 ? new KeptCopy(new OfflineTools(disk), layout).Current.Wal
                 : layout.Wal;
             return disk.List(log).Where(KeptCopy.IsSegment).Reverse()

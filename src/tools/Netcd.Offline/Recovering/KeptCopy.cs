@@ -11,7 +11,7 @@ namespace Netcd.Offline.Recovering;
 /// </summary>
 internal sealed class KeptCopy(OfflineTools tools, DataLayout layout)
 {
-    private const string Prefix = "before-recover-";
+    private const string Prefix = DataLayout.RecoveryPrefix;
     private const int ChunkBytes = 1 << 20;
 
     // For the pages that the last entries change. The new log takes the place of the old one.

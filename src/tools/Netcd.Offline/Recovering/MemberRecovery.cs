@@ -59,10 +59,10 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
 
     private KeptCopy Copy => new(tools, _layout);
 
-    private string Barrier => UnfinishedRecovery.Barrier(_layout);
+    private string Barrier => _layout.RecoveryBarrier;
 
     // The lock of the database does not last, because the file is opened several times, and may be replaced.
-    private string TurnFile => $"{_layout.Member}/recover.lock";
+    private string TurnFile => _layout.RecoveryLock;
 
     private bool IsInterrupted => _disk.DirectoryExists(Barrier);
 
@@ -183,7 +183,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
         }
 
         Copy.PutBack(withLog: true);
-        RecoveryMark.Delete(_disk, _layout);
+        _layout.RecoveryMark.Delete(_disk);
         Array.ForEach([_layout.Member, _layout.Snapshots, _layout.Wal], _disk.SyncDirectory);
         Finish();
         return Copy.Current.Root;
@@ -378,7 +378,7 @@ public sealed class MemberRecovery(OfflineTools tools, string dataDirectory, str
 
         var copy = Copy.Current;
         string[] folders = [copy.Root, copy.Member, copy.Snapshots, copy.Wal];
-        string[] files = [.. Copy.FilesOf(copy), .. Copy.FilesOf(_layout), RecoveryMark.PathIn(_layout)];
+        string[] files = [.. Copy.FilesOf(copy), .. Copy.FilesOf(_layout), _layout.RecoveryMark.Path];
         foreach (var path in folders.Concat(files.Where(_disk.FileExists)))
         {
             if (FileOwner.Of(path)?.User != owner.User && !owner.TryGive(path))

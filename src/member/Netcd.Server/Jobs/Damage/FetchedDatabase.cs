@@ -3,7 +3,6 @@ using Netcd.Bbolt;
 using Netcd.Disk;
 using Netcd.Disk.Background;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.Files;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;
@@ -21,8 +20,7 @@ internal sealed class FetchedDatabase(IDisk disk, DataLayout layout, DatabaseOff
     /// <summary>Set if this member's own disk has failed.</summary>
     internal IOException? DiskFailure { get; private set; }
 
-    // A start deletes it, like the files of snapshots, whose numbers begin at 1.
-    private string Path => layout.Snapshots + "/tmp0";
+    private string Path => layout.Fetching;
 
     public override void Write(ReadOnlySpan<byte> bytes)
     {
@@ -59,7 +57,7 @@ internal sealed class FetchedDatabase(IDisk disk, DataLayout layout, DatabaseOff
     /// <summary>Gives the file the name under which the next start installs it.</summary>
     internal void Keep()
     {
-        disk.Rename(Path, RepairFiles.FetchedIn(layout));
+        disk.Rename(Path, layout.Fetched);
         disk.SyncDirectory(layout.Snapshots);
     }
 

@@ -41,7 +41,7 @@ internal static class RecoveredStart
             }
         }
 
-        RecoveryMark.Delete(options.Disk, layout);
+        layout.RecoveryMark.Delete(options.Disk);
     }
 
     /// <summary>Returns why the member must not start; null if it may.</summary>

@@ -127,7 +127,7 @@ public sealed class LogLoss(DirectoryOptions options, WalContent content)
     {
         if (_mark is null)
         {
-            LossMark.Delete(options.Disk, layout);
+            layout.LossMark.Delete(options.Disk);
         }
         else
         {

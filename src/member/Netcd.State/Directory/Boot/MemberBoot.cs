@@ -69,9 +69,9 @@ public sealed class MemberBoot
                 WithCheckpoints(metadata), backend, new MembershipView(), LogIndex.Zero, _damage);
             parts.Checks.FoundAtJoin = formation.OldestEtcd;
             _layout.DeleteDownloads(_options.Disk);
-            LossMark.Delete(_options.Disk, _layout);
+            _layout.LossMark.Delete(_options.Disk);
             ForgottenRefusals.Delete(_options.Disk, _layout);
-            DamageMark.None.Write(_options.Disk, _layout);
+            _layout.DamageMark.Delete(_options.Disk);
 
             // A joining member has an empty log, which the leader fills.
             var (state, entries) = formation.IsNew ? RestartPlan.FirstBatch(formation.Members) : (default, []);

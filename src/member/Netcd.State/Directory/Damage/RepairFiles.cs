@@ -11,16 +11,10 @@ namespace Netcd.State.Directory.Damage;
 /// </summary>
 public sealed class RepairFiles(DirectoryOptions options, DataLayout layout, DamageKeeper damage)
 {
-    /// <summary>A peer's database whose hash is confirmed. It is durable before it gets this name.</summary>
-    public static string FetchedIn(DataLayout layout) => layout.Snapshots + "/db.fetched";
-
-    /// <summary>The database that the last repair has replaced.</summary>
-    internal static string DamagedIn(DataLayout layout) => layout.Snapshots + "/db.damaged";
-
     /// <param name="findSnapshot">Returns the entry from which the log is read.</param>
     internal void Install(Func<LogIndex> findSnapshot)
     {
-        var (disk, fetched) = (options.Disk, FetchedIn(layout));
+        var (disk, fetched) = (options.Disk, layout.Fetched);
         if (!disk.FileExists(fetched))
         {
             return;
@@ -37,7 +31,7 @@ public sealed class RepairFiles(DirectoryOptions options, DataLayout layout, Dam
         // After a crash, the damaged file must not be in place without its mark. So it moves before the mark changes.
         if (disk.FileExists(layout.Database))
         {
-            disk.Rename(layout.Database, DamagedIn(layout));
+            disk.Rename(layout.Database, layout.Damaged);
             disk.SyncDirectory(layout.Snapshots);
         }
 
@@ -48,7 +42,7 @@ public sealed class RepairFiles(DirectoryOptions options, DataLayout layout, Dam
         options.Log?.Log(
             RaftLogLevel.Warning,
             "repaired the database with a peer's copy; check the disk, and then delete the damaged file",
-            ("damaged-file", DamagedIn(layout)));
+            ("damaged-file", layout.Damaged));
     }
 
     private bool Reaches(string path, LogIndex snapshot)

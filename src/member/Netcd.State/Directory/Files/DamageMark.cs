@@ -59,53 +59,25 @@ public sealed record DamageMark
         && !text.Contains(OutvotedText, StringComparison.Ordinal)
         && !text.Contains(CheckpointOptions.DifferenceText, StringComparison.Ordinal);
 
-    public static string PathIn(DataLayout layout) => layout.Member + "/damage";
-
     public static DamageMark Lost(DataLayout layout) =>
         new() { Database = layout.Member + LostText, IsQuarantined = true };
 
     /// <summary>A mark that cannot be decoded is damage itself, and may have been that of a quarantine.</summary>
-    public static DamageMark Read(IDisk disk, DataLayout layout)
-    {
-        if (!disk.FileExists(PathIn(layout)))
-        {
-            return None;
-        }
-
-        using var file = disk.Open(PathIn(layout), DiskOpenMode.Read);
-        var bytes = new byte[Math.Min(file.Length, BytesMax)];
-        try
-        {
-            file.Read(0, bytes);
-        }
-        catch (IOException failure) when (BadSector.Explains(failure))
-        {
-            return Lost(layout);
-        }
-
-        return Decode(bytes) ?? Lost(layout);
-    }
+    public static DamageMark Read(IDisk disk, DataLayout layout) =>
+        layout.DamageMark.Read(disk, BytesMax, isEmptyIfBad: true) is { } bytes ? Decode(bytes) ?? Lost(layout) : None;
 
     /// <summary>Stores it durably, or deletes the file if there is nothing to remember.</summary>
     public void Write(IDisk disk, DataLayout layout)
     {
-        var (path, bytes) = (PathIn(layout), Encode());
-        if (!bytes.AsSpan().SequenceEqual(None.Encode()))
+        var bytes = Encode();
+        if (bytes.AsSpan().SequenceEqual(None.Encode()))
         {
-            using (var file = disk.Open(path + ".tmp", DiskOpenMode.Create))
-            {
-                file.Write(0, bytes);
-                file.SyncData();
-            }
-
-            disk.Rename(path + ".tmp", path);
+            layout.DamageMark.Delete(disk);
         }
-        else if (disk.FileExists(path))
+        else
         {
-            disk.DeleteFile(path);
+            layout.DamageMark.Replace(disk, bytes);
         }
-
-        disk.SyncDirectory(layout.Member);
     }
 
     private static DamageMark? Decode(byte[] bytes)

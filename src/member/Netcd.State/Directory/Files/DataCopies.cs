@@ -1,5 +1,4 @@
 using Netcd.Disk;
-using Netcd.State.Directory.Damage;
 
 namespace Netcd.State.Directory.Files;
 
@@ -21,7 +20,7 @@ public sealed class DataCopies(IDisk disk, DataLayout layout, string? marks)
         var broken = disk.List(layout.Wal).Where(static name => name.Contains(".wal.", StringComparison.Ordinal)
             && (name.EndsWith(".broken", StringComparison.Ordinal)
                 || name.EndsWith(".broken.tmp", StringComparison.Ordinal)));
-        foreach (var path in broken.Select(name => $"{layout.Wal}/{name}").Append(RepairFiles.DamagedIn(layout))
+        foreach (var path in broken.Select(name => $"{layout.Wal}/{name}").Append(layout.Damaged)
             .Where(disk.FileExists).ToList())
         {
             disk.DeleteFile(path);
@@ -75,11 +74,7 @@ public sealed class DataCopies(IDisk disk, DataLayout layout, string? marks)
         name is "lost+found" || name.EndsWith(".log", StringComparison.Ordinal)
         || name.EndsWith(".log.gz", StringComparison.Ordinal)
         || (folder == layout.Root && name is "fixtures" or "config" or "name" or "tombstone")
-        || (folder == layout.Member && (name is "damage" or "lost-entries" or "recovered" or "last-error"
-            || name.Split('-')[0] is "index" or "refused"))
-        || (folder == layout.Wal && (name is "0.tmp" or "1.tmp" || name.EndsWith(".wal", StringComparison.Ordinal)))
-        || (folder == layout.Snapshots && (name.Split('.') is ["db"] or ["db", "tmp", ..] or [_, "snap"]
-            or [_, "snap", "broken"]));
+        || layout.IsAmong(DataLayout.UsualFiles, folder, name);
 
     private bool Exists(string path) => disk.DirectoryExists(path) || disk.FileExists(path);
 

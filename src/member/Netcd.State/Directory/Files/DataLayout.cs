@@ -3,9 +3,39 @@ using Netcd.State.Machine;
 
 namespace Netcd.State.Directory.Files;
 
-/// <summary>The location of a member's files: etcd's layout below the data directory.</summary>
+/// <summary>
+/// Names every file of a data directory. docs/formats/data-directory.md says who writes each, whether etcd reads it,
+/// and whether an operator may delete it.
+/// </summary>
 public sealed class DataLayout(string dataDirectory, string? walDirectory)
 {
+    /// <summary>The folder in which a restore works, and the start of the folders that a recovery keeps.</summary>
+    public const string RestoreFolder = "member.restoring", RecoveryPrefix = "before-recover-";
+
+    /// <summary>
+    /// The files that a running member needs, or that have no values. A word in capitals stands for any text without a
+    /// dot. With --wal-dir, that directory takes the place of <c>member/wal</c>.
+    /// </summary>
+    internal static IReadOnlyList<string> UsualFiles { get; } =
+    [
+        "member/wal/SEQUENCE-INDEX.wal", "member/wal/0.tmp", "member/wal/1.tmp",
+        "member/snap/db", "member/snap/db.tmp", "member/snap/db.tmp.N",
+        "member/snap/TERM-INDEX.snap", "member/snap/TERM-INDEX.snap.broken",
+        "member/index-ID.checkpoint", "member/damage", "member/refused-FIRST-LAST", "member/lost-entries",
+        "member/recovered", "member/last-error",
+    ];
+
+    /// <summary>What is there only during or after an incident. A name that ends in a slash is a folder.</summary>
+    internal static IReadOnlyList<string> RareFiles { get; } =
+    [
+        "member/wal/SEQUENCE-INDEX.wal.tmp", "member/wal.tmp/", "member/wal/ffffffffffffffff-0000000000000000.wal/",
+        "member/wal/SEQUENCE-INDEX.wal.broken", "member/wal/SEQUENCE-INDEX.wal.N.broken",
+        "member/wal/SEQUENCE-INDEX.wal.broken.tmp", "member/snap/tmpN", "member/snap/INDEX.snap.db",
+        "member/snap/db.fetched", "member/snap/db.damaged", "member/quarantine/", "member/MARK.tmp",
+        "member/recover.lock", $"{RecoveryPrefix}N/", $"{RecoveryPrefix}unfinished/", $"{RestoreFolder}/",
+        "member.new/", "member.copying/", "member.old/", "proxy/",
+    ];
+
     public string Root { get; } = dataDirectory.TrimEnd('/');
 
     public string Member => Root + "/member";
@@ -13,6 +43,28 @@ public sealed class DataLayout(string dataDirectory, string? walDirectory)
     public string Snapshots => Member + "/snap";
 
     public string Database => Snapshots + "/db";
+
+    /// <summary>A peer's database on its way for a repair. Those of snapshots have numbers from 1 on.</summary>
+    public string Fetching => Snapshots + "/tmp0";
+
+    /// <summary>That database once its hash is confirmed. It is durable before it gets this name.</summary>
+    public string Fetched => Snapshots + "/db.fetched";
+
+    /// <summary>The database that the last repair has replaced.</summary>
+    internal string Damaged => Snapshots + "/db.damaged";
+
+    public MarkFile DamageMark => new(Member, "damage");
+
+    public MarkFile LossMark => new(Member, "lost-entries");
+
+    public MarkFile RecoveryMark => new(Member, "recovered");
+
+    public string LastError => Member + "/last-error";
+
+    public string RecoveryLock => Member + "/recover.lock";
+
+    /// <summary>The folder of an <see cref="UnfinishedRecovery"/>.</summary>
+    public string RecoveryBarrier => Wal + "/ffffffffffffffff-0000000000000000.wal";
 
     /// <summary>The folder of the database on which a member in quarantine runs.</summary>
     internal string StandIn => Member + "/quarantine";
@@ -22,6 +74,15 @@ public sealed class DataLayout(string dataDirectory, string? walDirectory)
     public string DefaultWal => Member + "/wal";
 
     public string Wal => walDirectory is null ? DefaultWal : Path.TrimEndingDirectorySeparator(walDirectory);
+
+    /// <summary>Whether a name in one of the member's four directories is in a list of the above.</summary>
+    internal bool IsAmong(IEnumerable<string> files, string folder, string name)
+    {
+        (string Path, string Listed)[] places =
+            [(Root, ""), (Member, "member/"), (Snapshots, "member/snap/"), (Wal, "member/wal/")];
+        return places.Any(place => place.Path == folder
+            && files.Any(file => Matches(file.AsSpan().TrimEnd('/'), place.Listed + name)));
+    }
 
     /// <summary>Creates the directories that are missing, and syncs what is there.</summary>
     public void Prepare(IDisk disk)
@@ -82,6 +143,18 @@ public sealed class DataLayout(string dataDirectory, string? walDirectory)
             using var file = disk.Open(Database, DiskOpenMode.ReadWrite);
             file.SyncData();
         }
+    }
+
+    private static bool Matches(ReadOnlySpan<char> pattern, ReadOnlySpan<char> name)
+    {
+        if (pattern is not [>= 'A' and <= 'Z', ..])
+        {
+            return pattern.IsEmpty ? name.IsEmpty : name.StartsWith(pattern[0]) && Matches(pattern[1..], name[1..]);
+        }
+
+        // The word takes one more character, and then either ends or goes on.
+        var rest = pattern.TrimStart("ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+        return name is [not ('.' or '/'), .. var more] && (Matches(rest, more) || Matches(pattern, more));
     }
 
     private static void SyncIfAllowed(IDisk disk, string parent)

@@ -47,8 +47,11 @@ public readonly record struct ForgottenRefusals(LogIndex First, LogIndex Last)
     }
 
     /// <summary>For a new log, in which the same indexes are other entries.</summary>
-    internal static void Delete(IDisk disk, DataLayout layout) =>
+    internal static void Delete(IDisk disk, DataLayout layout)
+    {
         Find(disk, layout).ForEach(range => disk.DeleteFile($"{layout.Member}/{range.Name}"));
+        disk.SyncDirectory(layout.Member);
+    }
 
     private static ForgottenRefusals? Around(IReadOnlyCollection<LogIndex> entries) =>
         entries.Count == 0 ? null : new(entries.Min(), entries.Max());

@@ -11,7 +11,7 @@ public sealed class LastError(IDisk disk, string dataDirectory)
     private const string FirstLine = "netcd-last-error 1\n";
     private const int Bytes = 2048;
 
-    public string Path { get; } = $"{dataDirectory}/member/last-error";
+    public string Path { get; } = new DataLayout(dataDirectory, null).LastError;
 
     /// <summary>Takes the room for an error, and keeps an earlier one. Call it while the data is locked.</summary>
     public void Reserve() => Try(() =>

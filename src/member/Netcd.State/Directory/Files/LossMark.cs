@@ -19,19 +19,15 @@ public sealed record LossMark(Term Term, LostEntries Entries)
     private const int CrcOffset = 28;
     private const int Bytes = CrcOffset + sizeof(uint);
 
-    internal static string PathIn(DataLayout layout) => layout.Member + "/lost-entries";
-
     /// <summary>Returns null if there is no mark. One that cannot be decoded says that any entry may be lost.</summary>
     public static LossMark? Read(IDisk disk, DataLayout layout)
     {
-        if (!disk.FileExists(PathIn(layout)))
+        if (layout.LossMark.Read(disk, Bytes) is not { } bytes)
         {
             return null;
         }
 
-        using var file = disk.Open(PathIn(layout), DiskOpenMode.Read);
-        var bytes = new byte[Bytes];
-        file.Read(0, bytes);
+        Array.Resize(ref bytes, Bytes);
         var entries = new LostEntries(new Term(At(12)), new LogIndex(At(20)), IsReported: bytes[0] == VersionOfReport);
         var mark = new LossMark(new Term(At(4)), entries);
         return bytes.AsSpan().SequenceEqual(mark.Encode()) ? mark : new LossMark(Term.Zero, LostEntries.Unknown);
@@ -39,31 +35,11 @@ public sealed record LossMark(Term Term, LostEntries Entries)
         ulong At(int offset) => BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(offset));
     }
 
-    public static void Delete(IDisk disk, DataLayout layout)
-    {
-        if (disk.FileExists(PathIn(layout)))
-        {
-            disk.DeleteFile(PathIn(layout));
-            disk.SyncDirectory(layout.Member);
-        }
-    }
-
     /// <summary>Returns a mark that covers both losses.</summary>
     internal LossMark With(LossMark? other) =>
         other is null ? this : new LossMark(Term > other.Term ? Term : other.Term, Entries.With(other.Entries));
 
-    public void Write(IDisk disk, DataLayout layout)
-    {
-        var temporary = PathIn(layout) + ".tmp";
-        using (var file = disk.Open(temporary, DiskOpenMode.Create))
-        {
-            file.Write(0, Encode());
-            file.SyncData();
-        }
-
-        disk.Rename(temporary, PathIn(layout));
-        disk.SyncDirectory(layout.Member);
-    }
+    public void Write(IDisk disk, DataLayout layout) => layout.LossMark.Replace(disk, Encode());
 
     private byte[] Encode()
     {

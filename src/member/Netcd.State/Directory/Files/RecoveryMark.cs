@@ -19,20 +19,15 @@ public sealed record RecoveryMark(ulong ClusterId, MemberId Self, LogIndex Index
     private const string Version = "v1";
     private const int BytesMax = 1 << 20;
 
-    public static string PathIn(DataLayout layout) => layout.Member + "/recovered";
-
     /// <summary>Returns null if there is no mark.</summary>
     /// <exception cref="MemberStartException">The file is damaged.</exception>
     public static RecoveryMark? Read(IDisk disk, DataLayout layout)
     {
-        if (!disk.FileExists(PathIn(layout)))
+        if (layout.RecoveryMark.Read(disk, BytesMax) is not { } bytes)
         {
             return null;
         }
 
-        using var file = disk.Open(PathIn(layout), DiskOpenMode.Read);
-        var bytes = new byte[Math.Min(file.Length, BytesMax)];
-        file.Read(0, bytes);
         var lines = Array.ConvertAll(Encoding.UTF8.GetString(bytes).Split('\n'), static line => line.Split(' '));
         return lines is [[Version, var cluster, var self, var index], .. var former, [""]]
             ? new RecoveryMark(Hex(cluster), new(Hex(self)), new(Hex(index)), Array.ConvertAll(former, MemberOf))
@@ -50,27 +45,14 @@ public sealed record RecoveryMark(ulong ClusterId, MemberId Self, LogIndex Index
                 : throw Damaged();
 
         MemberStartException Damaged() =>
-            new($"{PathIn(layout)} is damaged. Check that no former member runs, and then delete that file");
+            new($"{layout.RecoveryMark.Path} is damaged. Check that no former member runs, and then delete that file");
     }
 
-    public static void Delete(IDisk disk, DataLayout layout)
-    {
-        if (disk.FileExists(PathIn(layout)))
-        {
-            disk.DeleteFile(PathIn(layout));
-            disk.SyncDirectory(layout.Member);
-        }
-    }
-
-    /// <summary>Call it behind the barrier of <see cref="UnfinishedRecovery"/>, which hides half of a file.</summary>
     public void Write(IDisk disk, DataLayout layout)
     {
         var lines = Former.Select(static former => $"{(former.WasSeen ? "seen" : "down")} {former.Id} "
             + string.Join(' ', former.PeerUrls.Prepend(former.Name).Select(Uri.EscapeDataString)) + "\n");
-        using var file = disk.Open(PathIn(layout), DiskOpenMode.Create);
         var head = $"{Version} {ClusterId:x} {Self} {Index.Value:x}\n";
-        file.Write(0, Encoding.UTF8.GetBytes(head + string.Concat(lines)));
-        file.SyncData();
-        disk.SyncDirectory(layout.Member);
+        layout.RecoveryMark.Replace(disk, Encoding.UTF8.GetBytes(head + string.Concat(lines)));
     }
 }

@@ -11,12 +11,10 @@ public static class UnfinishedRecovery
 {
     public const string Reason = "a recovery was not finished";
 
-    public static string Barrier(DataLayout layout) => $"{layout.Wal}/ffffffffffffffff-0000000000000000.wal";
-
     /// <exception cref="MemberStartException">The files are neither the old ones nor the new ones.</exception>
     public static void Refuse(IDisk disk, DataLayout layout)
     {
-        if (disk.DirectoryExists(Barrier(layout)))
+        if (disk.DirectoryExists(layout.RecoveryBarrier))
         {
             throw new MemberStartException($"{Reason} in {layout.Root}: run etcdutl recover again");
         }

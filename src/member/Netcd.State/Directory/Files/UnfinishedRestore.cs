@@ -6,15 +6,12 @@ namespace Netcd.State.Directory.Files;
 /// </summary>
 public static class UnfinishedRestore
 {
-    /// <summary>The directory's name, below the data directory; at the end it becomes <c>member</c>.</summary>
-    public const string DirectoryName = "member.restoring";
-
     /// <summary>
     /// Returns why a member must not start on a data directory; null if no restore was interrupted there.
     /// </summary>
     public static string? Find(string dataDirectory)
     {
-        var unfinished = Path.Combine(dataDirectory, DirectoryName);
+        var unfinished = Path.Combine(dataDirectory, DataLayout.RestoreFolder);
         return System.IO.Directory.Exists(unfinished)
             && !System.IO.Directory.Exists(Path.Combine(dataDirectory, "member"))
             ? $"a restore into {dataDirectory} was not finished: delete {unfinished} and restore the snapshot again"

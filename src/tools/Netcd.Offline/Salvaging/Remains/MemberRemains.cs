@@ -77,7 +77,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
             throw new OfflineException($"{Layout.Root} is not a data directory: it has no member/snap, and no log");
         }
 
-        if (_disk.DirectoryExists(UnfinishedRecovery.Barrier(Layout)))
+        if (_disk.DirectoryExists(Layout.RecoveryBarrier))
         {
             throw new OfflineException(
                 $"{UnfinishedRecovery.Reason} in {Layout.Root}: run etcdutl recover again, or salvage the copy that it "
@@ -109,7 +109,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
 
         if (Mark.IsLost)
         {
-            Problems.Add($"{DamageMark.PathIn(Layout)} cannot be read");
+            Problems.Add($"{Layout.DamageMark.Path} cannot be read");
             Forgotten = new(new LogIndex(1), Last);
         }
         else if (ForgottenRefusals.Read(_disk, Layout) is { } range && range.First <= Last)
@@ -201,7 +201,7 @@ internal sealed class MemberRemains(SalvageWork work, SalvageOptions options) : 
         {
             Log = Log with { OddEnd = "a part of its last file cannot be read" };
         }
-        else if (_disk.FileExists(Layout.Member + "/lost-entries"))
+        else if (_disk.FileExists(Layout.LossMark.Path))
         {
             Log = Log with { OddEnd = "the member has cut damage off its end" };
         }

@@ -62,7 +62,7 @@ public sealed class DamageMarkTests
         disk.CreateDirectory(Layout.Member);
         disk.SyncDirectory("/");
         disk.SyncDirectory("/data");
-        using var file = disk.Open(DamageMark.PathIn(Layout), DiskOpenMode.Create);
+        using var file = disk.Open(Layout.DamageMark.Path, DiskOpenMode.Create);
         file.Write(0, mark);
         return disk;
     }

@@ -36,7 +36,7 @@ public sealed class DamagedRegionsTests : IDisposable
             var disk = DiskOf(bytes);
             var refused = await Assert.ThrowsAsync<OfflineException>(() => RestoreAsync(disk, skipHashCheck: false));
             Assert.StartsWith("expected sha256 [", refused.Message, StringComparison.Ordinal);
-            Assert.Equal(["member", UnfinishedRestore.DirectoryName], disk.List("/data"));
+            Assert.Equal(["member", DataLayout.RestoreFolder], disk.List("/data"));
             await CheckUnhashedAsync(bytes, offset);
             bytes[offset] ^= 0x40;
         }
@@ -54,7 +54,7 @@ public sealed class DamagedRegionsTests : IDisposable
             {
                 var disk = DiskOf(bytes[..Math.Min(cut, bytes.Length - 1)]);
                 await Assert.ThrowsAsync<OfflineException>(() => RestoreAsync(disk, skipHashCheck: false));
-                Assert.Equal(["member", UnfinishedRestore.DirectoryName], disk.List("/data"));
+                Assert.Equal(["member", DataLayout.RestoreFolder], disk.List("/data"));
             }
         }
     }

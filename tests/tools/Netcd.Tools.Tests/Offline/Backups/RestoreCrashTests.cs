@@ -68,9 +68,9 @@ public sealed class RestoreCrashTests : IDisposable
             failures++;
             Assert.IsAssignableFrom<IOException>(failure);
             Assert.Contains(error, new[] { failure.HResult, failure.InnerException?.HResult ?? 0 });
-            Assert.Equal(["member", UnfinishedRestore.DirectoryName], disk.List("/data"));
+            Assert.Equal(["member", DataLayout.RestoreFolder], disk.List("/data"));
             Assert.True(disk.FileExists("/data/member"));
-            Assert.Empty(disk.List($"/data/{UnfinishedRestore.DirectoryName}"));
+            Assert.Empty(disk.List($"/data/{DataLayout.RestoreFolder}"));
         }
 
         Assert.True(failures > 0);
