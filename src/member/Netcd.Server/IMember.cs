@@ -10,7 +10,6 @@ using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
 using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.States;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Auth;
 using Netcd.State.Machine.Requests;

@@ -25,7 +25,6 @@ using Netcd.State.Directory.Boot;
 using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.Files;
 using Netcd.State.Directory.States;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Auth;
 using Netcd.State.Machine.KeyValues;
@@ -120,99 +119,70 @@ public sealed class Member : IMember, IDisposable
     /// <summary>The failure that stopped the member, if there was one.</summary>
     public Exception? Failure => State.Failure;
 
-    /// <inheritdoc/>
     public MemberStateKeeper State => _core.State;
 
-    /// <inheritdoc/>
     public FreeSpace FreeSpace { get; }
 
-    /// <inheritdoc/>
     public MemberChanges Changes { get; }
 
-    /// <inheritdoc/>
     public MemberDefragmenter Defragmenter { get; }
 
-    /// <inheritdoc/>
     public MemberEraser Eraser { get; }
 
-    /// <inheritdoc/>
     public DamageKeeper Damage => _core.Damage;
 
-    /// <inheritdoc/>
     public ulong ClusterId => _core.ClusterId;
 
-    /// <inheritdoc/>
     public MemberId Id => _core.Id;
 
     /// <summary>Raft's current term.</summary>
     public Term Term => _core.Status.Term;
 
-    /// <inheritdoc/>
     public Term AppliedTerm => _core.Status.AppliedTerm;
 
-    /// <inheritdoc/>
     public MemberId Leader => _core.Status.Leader;
 
-    /// <inheritdoc/>
     public LogIndex CommittedIndex => _core.Status.Committed;
 
     public (LogIndex Index, Term Term) LastEntry => _core.Status.LastEntry;
 
-    /// <inheritdoc/>
     public LogIndex AppliedIndex => _core.Waiters.Applied;
 
-    /// <inheritdoc/>
     public bool IsLearner => Parts.Cluster.IsLearner(Id);
 
-    /// <inheritdoc/>
     public bool IsCapable => Parts.Cluster.Version.Length > 0;
 
-    /// <inheritdoc/>
     public string ClusterVersion => Parts.Cluster.Version;
 
-    /// <inheritdoc/>
     public string StorageVersion => StoredVersion.Detect(Parts.Store);
 
-    /// <inheritdoc/>
     public IReadOnlyList<ClusterMember> Members => Parts.Cluster.Members;
 
-    /// <inheritdoc/>
     public IReadOnlyCollection<MemberId> RemovedMembers => Parts.Cluster.Removed;
 
-    /// <inheritdoc/>
     public IReadOnlyList<Alarm> Alarms => Parts.Alarms.All;
 
-    /// <inheritdoc/>
     public AuthState Auth => Parts.Auth.State;
 
-    /// <inheritdoc/>
     public SimpleTokens Tokens => Parts.Tokens;
 
-    /// <inheritdoc/>
     public string DowngradeTarget => Parts.Cluster.DowngradeTarget;
 
-    /// <inheritdoc/>
     public Lessor Lessor => Parts.Lessor;
 
-    /// <inheritdoc/>
     public WatchHub Watchers { get; }
 
     /// <summary>The store, for reads, hashes and history. Writes go through <see cref="Propose"/> only.</summary>
     public MvccStore Store => Parts.Store;
 
-    /// <inheritdoc/>
     public IRuntime Runtime => _core.Options.Runtime;
 
-    /// <inheritdoc/>
     public MemberMetrics Metrics => _core.Options.Metrics;
 
-    /// <inheritdoc/>
     public int ProposalsPending => _core.Pending.Count;
 
-    /// <inheritdoc/>
     public Quota Quota => Parts.Quota;
 
-    /// <inheritdoc/>
     public bool MustJudge => Parts.Checks.AreReduced;
 
     /// <summary>For the checks of tests.</summary>
@@ -324,21 +294,16 @@ public sealed class Member : IMember, IDisposable
     /// <summary>If there is no leader, starts an election without waiting for the election timeout.</summary>
     public void Campaign() => _core.Raft.Post(RaftInput.Campaign);
 
-    /// <inheritdoc/>
     public void OnBatchAnswered(Action flush) => _core.OnBatchAnswered(flush);
 
-    /// <inheritdoc/>
     public ulong NextRequestId() => _core.Ids.Next();
 
-    /// <inheritdoc/>
     public Refusal Judge(
         InternalRequestKind kind, ReadOnlySpan<byte> message, in AuthCaller caller, bool isBrief = false) =>
         Parts.Checks.Judge(kind, message, caller, isBrief);
 
-    /// <inheritdoc/>
     public Task<bool> MayLogAnyNameAsync() => _strictMembers.AreAbsentAsync();
 
-    /// <inheritdoc/>
     public void Propose(ulong requestId, ReadOnlyMemory<byte> request, IProposalWaiter waiter)
     {
         if (request.Length > _core.Options.RequestBytesMax)
@@ -350,24 +315,18 @@ public sealed class Member : IMember, IDisposable
         _intake.Propose(requestId, request, waiter);
     }
 
-    /// <inheritdoc/>
     public void RefuseForSpace(IProposalWaiter waiter) => _intake.RefuseForSpace(waiter);
 
-    /// <inheritdoc/>
     public bool TryReadIndexNow() => _core.Status.CanReadNow(AppliedIndex);
 
-    /// <inheritdoc/>
     public void ReadIndex(IReadWaiter waiter) => _intake.ReadIndex(waiter);
 
-    /// <inheritdoc/>
     public ValueTask<PeerLeaseRenewal> RenewLeaseAsync(LeaseId lease, CancellationToken cancellation) =>
         _leases.RenewAsync(lease, cancellation);
 
-    /// <inheritdoc/>
     public ValueTask<PeerLeaseTimes> LeaseTimesAsync(LeaseId lease, bool withKeys, CancellationToken cancellation) =>
         _leases.TimesAsync(lease, withKeys, cancellation);
 
-    /// <inheritdoc/>
     public Task<Refusal> MoveLeaderAsync(MemberId target, CancellationToken cancellation) =>
         _transfer.MoveAsync(target, cancellation);
 
@@ -378,10 +337,8 @@ public sealed class Member : IMember, IDisposable
         return _transfer.LeaveAsync(cancellation);
     }
 
-    /// <inheritdoc/>
     public Task DefragmentAsync(CancellationToken cancellation) => Defragmenter.RunAsync(cancellation);
 
-    /// <inheritdoc/>
     public async Task<string?> DescribeRaftAsync() =>
         await _intake.StatusAsync() is { } status ? RaftStatusJson.Of(status) : null;
 

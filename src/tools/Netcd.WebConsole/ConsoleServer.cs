@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -97,4 +99,15 @@ public sealed class ConsoleServer : IAsyncDisposable
         });
         return bound;
     }
+}
+
+/// <summary>The settings of a <see cref="ConsoleServer"/>.</summary>
+/// <param name="Address">Where to listen. Port 0 takes a free one.</param>
+public sealed record ConsoleOptions(IPEndPoint Address)
+{
+    /// <summary>The server's certificate with its key, then the rest of its chain; empty for plain HTTP.</summary>
+    public X509Certificate2Collection Certificates { get; init; } = [];
+
+    /// <summary>Receives mistakes of the program itself. Any thread may call it.</summary>
+    public Action<string> Log { get; init; } = static _ => { };
 }

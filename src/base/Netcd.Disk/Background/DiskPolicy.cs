@@ -47,7 +47,7 @@ public static class DiskPolicy
     public static int DefragmentPieceBytes => Knob.Of(4 << 20, least: 64);
 
     /// <summary>The scan that checks a checkpoint reads this much between two pauses.</summary>
-    public static int DeferredScanStepBytes => Knob.Of(1 << 20, least: 1);
+    public static int ScrubStepBytes => Knob.Of(1 << 20, least: 1, "DeferredScanStepBytes");
 
     /// <summary>
     /// A compaction changes thousands of pages all over the file. After this many writes, a backend commit waits until

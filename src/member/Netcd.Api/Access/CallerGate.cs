@@ -4,7 +4,6 @@ using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Grpc.Counting;
 using Netcd.Server;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 
 namespace Netcd.Api.Access;

@@ -1,7 +1,6 @@
 using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Server;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;

@@ -1,7 +1,6 @@
 using System.Text;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Auditing;

@@ -3,7 +3,6 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 

@@ -5,7 +5,6 @@ using Netcd.Api.Errors;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 

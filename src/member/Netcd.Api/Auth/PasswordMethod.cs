@@ -5,7 +5,6 @@ using Netcd.Api.Errors;
 using Netcd.Api.Wire;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;
 using Netcd.Store.Auth.Passwords;

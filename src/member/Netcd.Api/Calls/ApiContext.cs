@@ -13,7 +13,6 @@ using Netcd.Grpc.Server;
 using Netcd.Scheduling;
 using Netcd.Server;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 using Netcd.State.Machine.Requests;
 using Netcd.Web.Metrics;

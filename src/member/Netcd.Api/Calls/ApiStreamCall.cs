@@ -4,7 +4,6 @@ using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
 using Netcd.Grpc.Counting;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Calls;
 

@@ -9,7 +9,6 @@ using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Scheduling;
-using Netcd.State.Machine;
 using Netcd.State.Machine.KeyValues;
 
 namespace Netcd.Api.Calls;

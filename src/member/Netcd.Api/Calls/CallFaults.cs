@@ -1,7 +1,6 @@
 using Netcd.Api.Errors;
 using Netcd.Grpc;
 using Netcd.Grpc.Server.Calls;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Calls;
 

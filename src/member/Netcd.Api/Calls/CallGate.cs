@@ -5,7 +5,6 @@ using Netcd.Api.Metrics;
 using Netcd.Base.Metrics;
 using Netcd.Grpc;
 using Netcd.Server;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Calls;
 

@@ -5,7 +5,6 @@ using Netcd.Grpc;
 using Netcd.Server.Jobs.KeyLimits;
 using Netcd.Server.Loops;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 using Netcd.State.Machine.Requests;
 

@@ -1,7 +1,6 @@
 using Netcd.Api.Access;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Calls;

@@ -1,6 +1,5 @@
 using Netcd.Grpc;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Calls;
 

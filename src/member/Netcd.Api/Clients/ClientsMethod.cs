@@ -5,7 +5,6 @@ using Netcd.Api.Wire;
 using Netcd.Grpc;
 using Netcd.Proto.Insight;
 using Netcd.Scheduling;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Clients;
 

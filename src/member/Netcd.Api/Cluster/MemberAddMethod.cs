@@ -6,7 +6,6 @@ using Netcd.Api.Wire;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Cluster;
 

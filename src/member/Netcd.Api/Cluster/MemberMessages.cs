@@ -1,4 +1,3 @@
-using Netcd.State.Machine;
 using Member = Netcd.Proto.EtcdServer.Member;
 
 namespace Netcd.Api.Cluster;

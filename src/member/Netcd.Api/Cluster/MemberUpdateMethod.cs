@@ -5,7 +5,6 @@ using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Cluster;
 

@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Server;
 using Netcd.State.Directory.Damage;
-using Netcd.State.Machine;
 using Netcd.Store.Checksums;
 
 namespace Netcd.Api.Errors;

@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Server.Loops.SlowRequests;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Errors;
 

@@ -4,7 +4,6 @@ using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Inner;
 

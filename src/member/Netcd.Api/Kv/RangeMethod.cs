@@ -6,7 +6,6 @@ using Netcd.Api.Wire;
 using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.State.Machine.KeyValues;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;

@@ -8,7 +8,6 @@ using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 using Netcd.State.Machine.KeyValues;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;

@@ -5,7 +5,6 @@ using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Server.Loops;
 using Netcd.Server.Loops.SlowRequests;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Kv;
 

@@ -3,7 +3,6 @@ using Netcd.Api.Calls;
 using Netcd.Base.Protobuf;
 using Netcd.Server;
 using Netcd.Server.Loops.SlowRequests;
-using Netcd.State.Machine;
 using Netcd.State.Machine.KeyValues;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;

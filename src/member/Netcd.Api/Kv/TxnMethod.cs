@@ -5,7 +5,6 @@ using Netcd.Api.Responses;
 using Netcd.Api.Validation;
 using Netcd.Api.Wire;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 using Netcd.State.Machine.KeyValues;
 using Netcd.State.Machine.Requests;

@@ -8,7 +8,6 @@ using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Scheduling;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 using Netcd.State.Machine.Requests;
 

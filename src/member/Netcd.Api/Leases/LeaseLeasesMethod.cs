@@ -6,7 +6,6 @@ using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 using Netcd.Store.Auth;
 

@@ -7,7 +7,6 @@ using Netcd.Base.Protobuf;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 using Netcd.Store.Auth;
 

@@ -1,4 +1,4 @@
-using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 using AlarmType = Netcd.State.Machine.Requests.AlarmType;
 
 namespace Netcd.Api.Maintenance;

@@ -8,7 +8,6 @@ using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Membership;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using DowngradeAction = Netcd.Proto.EtcdServer.DowngradeRequest.Types.DowngradeAction;
 

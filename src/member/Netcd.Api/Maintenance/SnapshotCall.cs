@@ -10,7 +10,6 @@ using Netcd.Base.Buffers;
 using Netcd.Base.GoSyntax;
 using Netcd.Base.Protobuf;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.Store.Readers;
 using Netcd.Store.Storage;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Grpc;
 using Netcd.Grpc.Server;
@@ -117,4 +118,17 @@ public sealed class CallMonitor : ICallObserver
                 histogram);
         }
     }
+}
+
+/// <summary>The options of a <see cref="CallMonitor"/>.</summary>
+public sealed record CallMonitorOptions
+{
+    /// <summary><c>--warning-unary-request-duration</c>: unary calls that take longer are logged.</summary>
+    public TimeSpan SlowerThan { get; init; } = FlagDefaults.RequestWarning;
+
+    /// <summary><c>--metrics=extensive</c>: whether to measure all calls.</summary>
+    public bool MeasuresAll { get; init; }
+
+    /// <summary><c>--enable-distributed-tracing</c>: whether to create spans.</summary>
+    public bool Traces { get; init; }
 }

@@ -2,7 +2,6 @@ using Netcd.Api.Calls;
 using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Server;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Watch;

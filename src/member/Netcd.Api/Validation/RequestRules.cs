@@ -1,7 +1,6 @@
 using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Validation;

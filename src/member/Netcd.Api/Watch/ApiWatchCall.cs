@@ -4,7 +4,6 @@ using Netcd.Api.Requests;
 using Netcd.Api.Wire;
 using Netcd.Base.Buffers;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 using Netcd.Store.Watch;
 

@@ -3,7 +3,6 @@ using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.States;
-using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;
 

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Netcd.State.Machine;
 using Netcd.State.Machine.KeyValues;
 
 namespace Netcd.Server.Loops;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Netcd.Base.Metrics;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Loops;

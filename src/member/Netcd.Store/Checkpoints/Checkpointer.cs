@@ -2,13 +2,14 @@ using Netcd.Base;
 using Netcd.Disk.Background;
 using Netcd.Scheduling;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Scrubbing;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Checkpoints;
 
 /// <summary>
 /// The background job that gives turns to <see cref="CheckpointSchedule"/>, <see cref="CheckpointCleaner"/> and
-/// <see cref="ScanSchedule"/>. It ends when none of them has work, and <see cref="StartIfNeeded"/> starts it again.
+/// <see cref="ScrubSchedule"/>. It ends when none of them has work, and <see cref="StartIfNeeded"/> starts it again.
 /// </summary>
 internal sealed class Checkpointer : ILoop, IDisposable
 {
@@ -21,7 +22,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
     private readonly Lock _step = new();
     private readonly CheckpointSchedule _writing;
     private readonly CheckpointCleaner _cleaner;
-    private readonly ScanSchedule _scanning;
+    private readonly ScrubSchedule _scrubbing;
     private volatile JobState _state;
 
     public Checkpointer(MvccStore store, CheckpointOptions options, TimeProvider time, Action<Exception> onFatal)
@@ -30,7 +31,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
         _lane = store.Backend.Options.Runtime.NewLane("checkpoint", runningMax: 1, WorkLanes.BoundedByCallers);
         _cleaner = new CheckpointCleaner(options);
         _writing = new CheckpointSchedule(store, options, time, _cleaner.ExpectNewFile);
-        _scanning = new ScanSchedule(store, options, time);
+        _scrubbing = new ScrubSchedule(store, options, time);
     }
 
     // It alternates between idle and running until it is stopped, which is final.
@@ -41,15 +42,15 @@ internal sealed class Checkpointer : ILoop, IDisposable
     {
         var state = _store.State;
         if (_state == JobState.Idle
-            && (_scanning.IsDue(state) || _cleaner.IsDue(state) || _writing.IsDue(state, isLast: false))
+            && (_scrubbing.IsDue(state) || _cleaner.IsDue(state) || _writing.IsDue(state, isLast: false))
             && TryChange(JobState.Idle, JobState.Running))
         {
             Invariant.Check(_lane.TryRun(this), $"a lane without a limit is full");
         }
     }
 
-    /// <inheritdoc cref="ScanSchedule.Request"/>
-    public void RequestScan() => _scanning.Request();
+    /// <inheritdoc cref="ScrubSchedule.Request"/>
+    public void RequestScrub() => _scrubbing.Request();
 
     public NextStep Step()
     {
@@ -72,7 +73,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
         var before = Interlocked.Exchange(ref _state, JobState.Stopped);
         lock (_step)
         {
-            _scanning.Dispose();
+            _scrubbing.Dispose();
             if (writesLast && before != JobState.Stopped)
             {
                 Guarded(WriteLast);
@@ -103,7 +104,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
 
         return _cleaner.TryClean(state) || _writing.TryBegin(state, isLast: false)
             ? NextStep.Disk
-            : _scanning.Continue(state);
+            : _scrubbing.Continue(state);
     }
 
     private NextStep WriteLast()
@@ -133,7 +134,7 @@ internal sealed class Checkpointer : ILoop, IDisposable
             }
 
             // With these two, the member is stopping, or a snapshot has replaced its store.
-            _scanning.Dispose();
+            _scrubbing.Dispose();
             if (problem is not (BackendFailedException or ObjectDisposedException))
             {
                 _onFatal(problem);

@@ -168,7 +168,7 @@ public sealed class StoreWorker : ILoop, IDisposable
     /// <summary>Has the whole database checked soon. Thread safe.</summary>
     public void RequestScrub()
     {
-        _checkpointer?.RequestScan();
+        _checkpointer?.RequestScrub();
         RequestCommit();
     }
 

@@ -228,3 +228,5 @@ internal sealed class WebExchange
         });
     }
 }
+
+internal sealed record WebBodyDetection(bool CanHaveBody) : IHttpRequestBodyDetectionFeature;

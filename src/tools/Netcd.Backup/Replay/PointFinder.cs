@@ -195,3 +195,7 @@ public sealed class PointFinder(BackupArchive archive)
         + string.Concat(near.OfType<RestorableSpan>().Select(static span => $"\nThe backup has {span}"))
         + string.Concat(_catalog.Problems.Take(3).Select(static one => $"\n{one}")));
 }
+
+/// <summary>The moment that a user asks for. With neither a revision nor a time, it is the newest.</summary>
+public sealed record PointRequest(
+    long? Revision = null, DateTimeOffset? Time = null, int? Timeline = null, string? ClusterId = null);

@@ -1,9 +1,9 @@
 using Netcd.CommandLine;
 using Netcd.Disk;
 using Netcd.Disk.Unsafe;
+using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Doctor.Stopped;
-using Netcd.Doctor.Witnesses;
 using Netcd.Offline;
 using Netcd.Offline.Observing;
 using Netcd.Offline.Reading;

@@ -5,6 +5,7 @@ using Netcd.Commands.Objects.Output;
 using Netcd.Inspect.Cluster.Encryption;
 using Netcd.Inspect.Cluster.Recovery;
 using Netcd.Inspect.Cluster.Restoring;
+using Netcd.Inspect.Reading;
 
 namespace Netcd.Commands.Objects;
 
@@ -97,3 +98,10 @@ public static class NamespaceRestoreCommand
         }
     }
 }
+
+/// <summary>
+/// Opens the store that a command restores from and the one that it writes to, and runs the command's body with them.
+/// They may be the same store.
+/// </summary>
+public delegate Task RestoreStores(
+    Invocation invocation, Func<IStoreReader, IRestoreTarget, CancellationToken, Task> body);

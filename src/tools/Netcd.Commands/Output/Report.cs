@@ -72,3 +72,15 @@ public sealed class Report
         _console.Write(ReadableYaml.Of(JsonNode.Parse(json.ToString())));
     }
 }
+
+public enum ReportFormat
+{
+    /// <summary>Text for people.</summary>
+    Text,
+
+    /// <summary>One JSON object per line.</summary>
+    Json,
+
+    /// <summary>YAML documents.</summary>
+    Yaml,
+}

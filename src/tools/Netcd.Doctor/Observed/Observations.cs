@@ -36,7 +36,7 @@ public sealed record Observations
     public ProbeFailure? LargestKindFailure { get; set; }
 
     /// <summary>Null unless the observer used the member on its own machine.</summary>
-    public Witnesses.NodeObservation? Node { get; set; }
+    public NodeObservation? Node { get; set; }
 
     /// <summary>Null if the user named no backup.</summary>
     public BackupObservation? Backup { get; set; }

@@ -52,3 +52,7 @@ public sealed record DirectoryObservations(string DataDirectory, string? WalDire
     /// <summary>Why the log may lack entries that the member has acknowledged; null if nothing says so.</summary>
     public string? LostEntries { get; init; }
 }
+
+/// <param name="Applied">The last entry whose effects are in the file.</param>
+/// <param name="StorageVersion">Null if the file has none, as before etcd 3.6.</param>
+public sealed record ObservedDatabase(LogPosition Applied, string? StorageVersion = null);

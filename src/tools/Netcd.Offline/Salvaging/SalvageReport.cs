@@ -51,3 +51,35 @@ public sealed record SalvageReport
     /// <summary>The number of other members.</summary>
     public int Others { get; init; }
 }
+
+/// <summary>Why a key of a partial snapshot may differ from the member's. The worst comes first.</summary>
+public enum KeyDoubt
+{
+    /// <summary>The key is left out, but may have existed.</summary>
+    Missing,
+
+    /// <summary>Its value may be damaged.</summary>
+    Damaged,
+
+    /// <summary>It was found only outside the tree, and may have been deleted, or be from before a restore.</summary>
+    Revived,
+
+    /// <summary>The log writes it, and it is not certain what came of those requests.</summary>
+    Guessed,
+
+    /// <summary>A lost write may have changed or deleted it.</summary>
+    Outdated,
+}
+
+/// <summary>How a salvaged snapshot relates to the member's last state. The values are the exit codes.</summary>
+public enum SalvageVerdict
+{
+    /// <summary>It is that state, and checksums have covered all that it was built from.</summary>
+    Exact = 0,
+
+    /// <summary>Nothing is known to be lost, but a part could not be verified.</summary>
+    Unverified = 2,
+
+    /// <summary>Something is lost.</summary>
+    Partial = 3,
+}

@@ -33,3 +33,13 @@ internal static class OutputFormats
     internal static ExitException Unsupported(OutputFormat format) =>
         new(ExitCodes.BadFeature, $"{format.ToString().ToLowerInvariant()} not supported as output format");
 }
+
+/// <summary>How a command prints its result.</summary>
+internal enum OutputFormat
+{
+    Simple,
+    Fields,
+    Json,
+    Protobuf,
+    Table,
+}

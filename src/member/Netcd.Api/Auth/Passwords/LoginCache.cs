@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Netcd.Base.Protobuf;
 using Netcd.Store.Auth;
@@ -74,5 +76,15 @@ internal sealed class LoginCache
         }
 
         _young.Add(digest);
+    }
+}
+
+/// <summary>256 bits that look random to anyone without the key.</summary>
+[StructLayout(LayoutKind.Auto)]
+internal readonly record struct LoginDigest(UInt128 High, UInt128 Low)
+{
+    public LoginDigest(ReadOnlySpan<byte> bytes)
+        : this(BinaryPrimitives.ReadUInt128BigEndian(bytes), BinaryPrimitives.ReadUInt128BigEndian(bytes[16..]))
+    {
     }
 }

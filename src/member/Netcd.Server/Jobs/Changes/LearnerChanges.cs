@@ -5,7 +5,6 @@ using Netcd.Server.Jobs.Versions;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Proposals;
 using Netcd.Server.Loops.Shared;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.State.Machine.Versions;
 

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Raft;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Jobs.Changes;
 

@@ -4,7 +4,6 @@ using Netcd.Raft.ConfChanges;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Proposals;
 using Netcd.Server.Loops.Shared;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.Store.Auth;
 

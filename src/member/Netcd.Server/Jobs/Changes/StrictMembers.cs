@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Versions;
 
 namespace Netcd.Server.Jobs.Changes;

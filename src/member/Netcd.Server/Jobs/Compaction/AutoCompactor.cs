@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Jobs.Compaction;
 

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Jobs.Corruption;

@@ -1,5 +1,5 @@
 using Netcd.Base;
-using Netcd.State.Machine;
+using Netcd.Server.Loops.Peers;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Jobs.Corruption;
@@ -22,4 +22,10 @@ internal interface ICorruptionHost
 
     /// <summary>Raises CORRUPT for a member through the log. Member none means the whole cluster.</summary>
     void RaiseCorrupt(MemberId member);
+}
+
+/// <summary>A member's answer, with the id of the member that was asked, because Go members do not return it.</summary>
+internal readonly record struct PeerHashReport(MemberId Member, PeerHash Hash)
+{
+    internal bool HasHash => Hash.Refusal == Refusal.None;
 }

@@ -6,7 +6,6 @@ using Netcd.Server.Loops.Proposals;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Snapshots;
 using Netcd.State.Directory.Damage;
-using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Jobs.Damage;

@@ -4,7 +4,6 @@ using Netcd.Scheduling;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
 using Netcd.State.Directory.Files;
-using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;
 

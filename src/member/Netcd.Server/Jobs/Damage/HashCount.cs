@@ -1,5 +1,3 @@
-using Netcd.State.Machine;
-
 namespace Netcd.Server.Jobs.Damage;
 
 /// <summary>Counts the voters' answers in a <see cref="HashComparison"/>. Not thread safe.</summary>

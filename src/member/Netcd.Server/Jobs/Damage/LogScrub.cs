@@ -82,7 +82,7 @@ internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, Request
         try
         {
             _check ??= new SegmentCheck(core.Options.Disk, core.Layout.Wal, housekeeper.Log.End);
-            if (!core.State.IsStopping && _check.Continue(DiskPolicy.DeferredScanStepBytes))
+            if (!core.State.IsStopping && _check.Continue(DiskPolicy.ScrubStepBytes))
             {
                 return NextStep.Pause(DiskPolicy.ScanPause(time.GetElapsedTime(began)));
             }

@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
-using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Jobs.Damage;

@@ -1,6 +1,5 @@
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
-using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Jobs.Damage;

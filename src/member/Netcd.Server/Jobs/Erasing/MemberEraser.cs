@@ -140,3 +140,6 @@ public sealed class MemberEraser
         return await done.Task;
     }
 }
+
+/// <summary>An erasure has stopped halfway, which does no harm. The message is for the operator.</summary>
+public sealed class EraseException(string message) : Exception(message);

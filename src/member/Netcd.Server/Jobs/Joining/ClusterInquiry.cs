@@ -2,7 +2,6 @@ using System.Globalization;
 using Netcd.Base;
 using Netcd.Server.Loops.Peers;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Versions;
 
 namespace Netcd.Server.Jobs.Joining;

@@ -5,7 +5,6 @@ using Netcd.Server.Loops.Peers;
 using Netcd.State.Directory.Boot;
 using Netcd.State.Directory.Files;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.Wal;
 
 namespace Netcd.Server.Jobs.Joining;

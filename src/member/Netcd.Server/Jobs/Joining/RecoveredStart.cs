@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Server.Loops;
 using Netcd.Server.Loops.Peers;
 using Netcd.State.Directory.Files;
-using Netcd.State.Machine;
 using Netcd.Store.Schema;
 
 namespace Netcd.Server.Jobs.Joining;

@@ -13,3 +13,12 @@ public sealed class KeyLimit(PrefixPattern pattern, long keysMax, KeyLimitAction
     /// <summary>The account of the only prefix of a rule without wildcards, once a put has found it.</summary>
     internal PrefixAccount? Account { get; set; }
 }
+
+public enum KeyLimitAction
+{
+    Refuse,
+    Warn,
+
+    /// <summary>Exempts the keys under the prefix from other rules.</summary>
+    None,
+}

@@ -67,3 +67,6 @@ public static class KeySurvey
         return null;
     }
 }
+
+/// <summary>The number of keys under a prefix, and the rule that applies to it.</summary>
+public sealed record PrefixCount(KeyLimit Rule, ReadOnlyMemory<byte> Prefix, long Keys);

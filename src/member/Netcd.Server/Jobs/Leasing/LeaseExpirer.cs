@@ -4,7 +4,6 @@ using Netcd.Base.Protobuf;
 using Netcd.Server.Loops;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Leases;
 

@@ -6,7 +6,6 @@ using Netcd.Server.Jobs.Versions;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Proposals;
 using Netcd.Server.Loops.Shared;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;

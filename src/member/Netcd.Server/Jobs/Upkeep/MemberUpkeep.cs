@@ -12,7 +12,6 @@ using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Proposals;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Snapshots;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Requests;
 using Netcd.State.Machine.Versions;

@@ -6,7 +6,6 @@ using Netcd.Server.Jobs.Leasing;
 using Netcd.Server.Loops.Leading;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
-using Netcd.State.Machine;
 using Netcd.State.Machine.KeyValues;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;

@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Server.Loops.Proposals;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 
 namespace Netcd.Server.Jobs.Upkeep;

@@ -3,7 +3,6 @@ using Netcd.Server.Loops.Consensus;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Jobs.Upkeep;
 

@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Jobs.Upkeep;
 

@@ -1,5 +1,4 @@
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 
 namespace Netcd.Server.Jobs.Versions;

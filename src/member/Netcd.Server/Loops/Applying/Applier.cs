@@ -319,3 +319,6 @@ internal sealed class Applier : ILoop, IApplier
             $"shown {shown}, applied {applied}, stored {stored}, committed {committed}");
     }
 }
+
+/// <summary>One piece of the applier's work: entries, or a snapshot that replaces the state.</summary>
+internal readonly record struct ApplierWork(StorageApply? Batch, Snapshot? Snapshot);

@@ -8,7 +8,6 @@ using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.SlowRequests;
 using Netcd.Server.Loops.Snapshots;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Membership;
 using Netcd.State.Machine.Requests;

@@ -4,7 +4,6 @@ using Netcd.Raft.Messages;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Snapshots;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Loops.Consensus;
 

@@ -14,7 +14,6 @@ using Netcd.Server.Loops.Persisting;
 using Netcd.Server.Loops.Proposals;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Membership;
 

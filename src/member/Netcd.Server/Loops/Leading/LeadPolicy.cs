@@ -94,3 +94,15 @@ internal sealed record LeadPolicy(
     internal sealed record Voter(
         MemberId Id, LeaderStanding? Standing, double? Took, int Tries, bool IsConnected, bool NeedsDisk);
 }
+
+/// <summary>Why a member wants another leader.</summary>
+internal enum HandOverReason
+{
+    None,
+    Priority,
+    LostEntries,
+    SlowDisk,
+    HungDisk,
+    Quarantine,
+    Stop,
+}

@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Loops.Leading;
 

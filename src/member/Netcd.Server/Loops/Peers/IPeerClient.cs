@@ -59,3 +59,8 @@ public interface IPeerClient
     Task<bool> FetchDatabaseAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept) =>
         Task.FromResult(false);
 }
+
+/// <summary>A cluster as described by one of its members.</summary>
+/// <param name="ClusterId">The cluster id in the answer's X-Etcd-Cluster-Id.</param>
+/// <param name="Members">The members in ascending order of ids.</param>
+public sealed record RemoteCluster(ulong ClusterId, IReadOnlyList<ClusterMember> Members);

@@ -1,5 +1,6 @@
+using System.Runtime.InteropServices;
 using Netcd.Base;
-using Netcd.State.Machine;
+using Netcd.Store.Mvcc;
 using Netcd.Store.Storage;
 
 namespace Netcd.Server.Loops.Peers;
@@ -69,3 +70,47 @@ public interface IPeerService
     Task<(DatabaseImage Image, DatabaseOffer Offer)?> OpenDatabaseAsync(MemberId receiver) =>
         Task.FromResult<(DatabaseImage, DatabaseOffer)?>(null);
 }
+
+/// <summary>The versions that a member reports.</summary>
+/// <param name="Server">Version of the program, e.g. <c>3.5.30</c>.</param>
+/// <param name="Cluster">Version of the cluster, e.g. <c>3.5.0</c>; <c>not_decided</c> if there is none yet.</param>
+/// <param name="Storage">Version of the data's schema, e.g. <c>3.6.0</c>; <c>unknown</c> if the data has none.</param>
+public sealed record PeerVersions(string Server, string Cluster, string Storage = PeerVersions.UnknownStorage)
+{
+    public const string UndecidedCluster = "not_decided";
+    public const string UnknownStorage = "unknown";
+}
+
+/// <summary>Whether there is a downgrade in progress, or why that could not be determined.</summary>
+public readonly record struct PeerDowngrade(Refusal Refusal, bool IsEnabled);
+
+/// <summary>
+/// The leader's answer to a renewal: the TTL in seconds, or a refusal (<see cref="Refusal.LeaseNotFound"/>,
+/// <see cref="Refusal.NotPrimaryLessor"/> or <see cref="Refusal.NoLeader"/> if the caller may ask another member,
+/// <see cref="Refusal.Timeout"/>).
+/// </summary>
+public readonly record struct PeerLeaseRenewal(Refusal Refusal, long TtlSeconds);
+
+/// <summary>The leader's data about a lease, or a refusal as in <see cref="PeerLeaseRenewal"/>.</summary>
+public sealed record PeerLeaseTimes(
+    Refusal Refusal, long TtlSeconds, long GrantedTtlSeconds, IReadOnlyList<ReadOnlyMemory<byte>> Keys);
+
+/// <summary>
+/// A peer's hash of its key space, or the reason why there is none: <see cref="Refusal.Compacted"/>,
+/// <see cref="Refusal.FutureRevision"/>, <see cref="Refusal.ClusterIdMismatch"/>, or <see cref="Refusal.Timeout"/> if
+/// it did not answer.
+/// </summary>
+/// <param name="Refusal">None if there is a hash.</param>
+/// <param name="Member">The member that answered; none if there was no answer.</param>
+/// <param name="Hash">The hash. Its revision is 0 from members before 3.6, which do not return it.</param>
+/// <param name="CurrentRevision">The revision in the answer's header.</param>
+public readonly record struct PeerHash(
+    Refusal Refusal, MemberId Member, KeyValueHash Hash, long CurrentRevision);
+
+/// <summary>What a member says about the database image that it sends for a repair.</summary>
+/// <param name="Index">The last entry whose effects the image has.</param>
+/// <param name="Revision">The store's revision in it.</param>
+/// <param name="CompactRevision">Its last compaction; -1 if there was none.</param>
+/// <param name="Bytes">Its length.</param>
+[StructLayout(LayoutKind.Auto)]
+public readonly record struct DatabaseOffer(LogIndex Index, long Revision, long CompactRevision, long Bytes);

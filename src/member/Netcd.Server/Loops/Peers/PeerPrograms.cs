@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Versions;
 
 namespace Netcd.Server.Loops.Peers;

@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Loops.Proposals;
 

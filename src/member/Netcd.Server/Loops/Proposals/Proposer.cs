@@ -3,7 +3,6 @@ using Netcd.Base.Metrics;
 using Netcd.Raft;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Loops.Proposals;
 

@@ -6,7 +6,6 @@ using Netcd.Scheduling;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Auth;

@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
 using Netcd.Base;
+using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.ConfChanges;
+using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Scheduling;
 using Netcd.State.Machine.Apply;
@@ -116,3 +118,8 @@ internal readonly struct RaftInput
     internal static RaftInput Status(Completion<RaftStatus> result) =>
         new(RaftInputKind.Status, item: result);
 }
+
+/// <summary>Entries that were read from the log's segments; empty if they cannot be read.</summary>
+/// <param name="Range">The requested range; the entries are its beginning.</param>
+/// <param name="Entries">The entries that were read.</param>
+internal sealed record FetchedEntries(EntryRange Range, ReadOnlyMemory<Entry> Entries);

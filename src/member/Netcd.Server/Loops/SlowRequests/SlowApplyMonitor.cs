@@ -1,8 +1,8 @@
+using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Auth;
 using Netcd.State.Machine.Requests;
 
@@ -204,3 +204,13 @@ internal sealed class SlowApplyMonitor(
         log?.Log(RaftLogLevel.Information, message, fields);
     }
 }
+
+/// <summary>The outcome of the last applied entry.</summary>
+/// <param name="Refusal">Why its request was refused.</param>
+/// <param name="Revision">Revision for the answer's header; 0 means the store's.</param>
+/// <param name="BodyBytes">Length of the answer after the header.</param>
+/// <param name="ProposedAt">Timestamp of its proposal; 0 if nobody on this member waited for it.</param>
+/// <param name="IsPhysical">Whether it is a compaction that is answered when it is finished.</param>
+[StructLayout(LayoutKind.Auto)]
+internal readonly record struct Outcome(
+    Refusal Refusal, long Revision, long BodyBytes, long ProposedAt, bool IsPhysical = false);

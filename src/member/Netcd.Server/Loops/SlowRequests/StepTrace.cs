@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using Netcd.Base.GoSyntax;
 
@@ -73,3 +74,10 @@ public sealed class StepTrace(string operation, TimeProvider time, long started)
         ]);
     }
 }
+
+/// <summary>A finished step of a request.</summary>
+/// <param name="Name">Upstream's name for the step.</param>
+/// <param name="At">Timestamp of its end.</param>
+/// <param name="Fields">Details of the step, as <c>{name:value; }</c>; may be empty.</param>
+[StructLayout(LayoutKind.Auto)]
+public readonly record struct TraceStep(string Name, long At, string Fields = "");

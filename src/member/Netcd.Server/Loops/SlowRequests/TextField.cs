@@ -17,3 +17,19 @@ internal sealed record TextField(int Number, string Name, TextKind Kind)
     /// <summary>Whether it is written even if it is zero: part of a oneof, or a field of proto2.</summary>
     public bool HasPresence { get; init; }
 }
+
+/// <summary>How the value of a field is formatted.</summary>
+internal enum TextKind
+{
+    Signed,
+    Unsigned,
+    Bool,
+
+    /// <summary>Bytes or a string, in quotes.</summary>
+    Quoted,
+
+    /// <summary>Only the number of bytes, because users' data is never logged.</summary>
+    Length,
+    Enum,
+    Message,
+}

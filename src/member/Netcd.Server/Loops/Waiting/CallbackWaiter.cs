@@ -1,5 +1,3 @@
-using Netcd.State.Machine;
-
 namespace Netcd.Server.Loops.Waiting;
 
 /// <summary>Passes the result of a member's own proposal to a callback, on the thread that calls waiters.</summary>

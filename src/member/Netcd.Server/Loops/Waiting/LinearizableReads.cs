@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Raft;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Loops.Waiting;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Netcd.Base;
 using Netcd.Server.Loops.SlowRequests;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Loops.Waiting;
 

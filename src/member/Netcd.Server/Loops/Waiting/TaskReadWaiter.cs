@@ -1,5 +1,4 @@
 using Netcd.Scheduling;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Loops.Waiting;
 

@@ -5,7 +5,6 @@ using Netcd.Raft.Elections;
 using Netcd.Raft.Log;
 using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.Files;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.Wal;
 

@@ -5,7 +5,6 @@ using Netcd.Disk;
 using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.Files;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 using Netcd.Wal.Snapshots;

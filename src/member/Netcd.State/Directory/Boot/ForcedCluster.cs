@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.Store.Schema;
 using Netcd.Wal;

@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.State.Directory.Files;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Versions;
 using Netcd.Store.Schema;
 using Netcd.Wal;

@@ -5,7 +5,6 @@ using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.Files;
 using Netcd.State.Directory.Flags;
 using Netcd.State.Directory.States;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.Wal.Snapshots;
 

@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.Log;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 
 namespace Netcd.State.Directory.Boot;

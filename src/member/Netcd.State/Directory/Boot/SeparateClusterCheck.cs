@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 
 namespace Netcd.State.Directory.Boot;

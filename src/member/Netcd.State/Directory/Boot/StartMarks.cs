@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Disk;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 
 namespace Netcd.State.Directory.Boot;
 

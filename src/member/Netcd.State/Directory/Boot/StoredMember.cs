@@ -3,7 +3,6 @@ using Netcd.Base.Records;
 using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.Files;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Membership;
 using Netcd.State.Machine.Versions;

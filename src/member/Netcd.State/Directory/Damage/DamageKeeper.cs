@@ -37,13 +37,10 @@ public sealed class DamageKeeper : IDamageSink, IKnownDamage
         set => _obstacle = value;
     }
 
-    /// <inheritdoc/>
     public bool GoesOn => State.ToleratesDamage;
 
-    /// <inheritdoc/>
     public IReadOnlyList<DamagedRecord> Known => _mark.Records;
 
-    /// <inheritdoc/>
     public bool LacksDatabase => State.LacksDatabase;
 
     public MemberStateKeeper State { get; }
@@ -59,7 +56,6 @@ public sealed class DamageKeeper : IDamageSink, IKnownDamage
         _ => CauseOf(failure.InnerException),
     };
 
-    /// <inheritdoc/>
     public bool Report(CorruptionException damage)
     {
         if (GoesOn)
@@ -80,7 +76,6 @@ public sealed class DamageKeeper : IDamageSink, IKnownDamage
     public bool Survives(Exception failure) =>
         CauseOf(failure) is { } damage && (Report(damage) || State.IsClosingDatabase);
 
-    /// <inheritdoc/>
     public void FoundSound(LogIndex settled)
     {
         var wasDamaged = _mark.Database is not null;
@@ -167,14 +162,11 @@ public sealed class DamageKeeper : IDamageSink, IKnownDamage
         }
     }
 
-    /// <inheritdoc/>
     public bool IsRefused(LogIndex index) => _mark.Refused is { Count: > 0 } refused && refused.Contains(index);
 
-    /// <inheritdoc/>
     public bool WasKnownBefore(LogIndex index, DamagedRecord record) =>
         _mark is var mark && index > mark.KnownSince && mark.Records.Contains(record);
 
-    /// <inheritdoc/>
     public void Refuse(LogIndex index, LogIndex settled) =>
         Change(mark => mark with { Refused = [.. After(settled, mark), index] }, mayFail: false);
 

@@ -1,5 +1,4 @@
 using Netcd.Disk;
-using Netcd.State.Machine;
 
 namespace Netcd.State.Directory.Files;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Netcd.Base;
 using Netcd.Disk;
-using Netcd.State.Machine;
 
 namespace Netcd.State.Directory.Files;
 
@@ -55,4 +54,14 @@ public sealed record RecoveryMark(ulong ClusterId, MemberId Self, LogIndex Index
         var head = $"{Version} {ClusterId:x} {Self} {Index.Value:x}\n";
         layout.RecoveryMark.Replace(disk, Encoding.UTF8.GetBytes(head + string.Concat(lines)));
     }
+}
+
+/// <summary>A member that a recovery has removed.</summary>
+/// <param name="Id">Its ID.</param>
+/// <param name="Name">Its name; empty if it never started.</param>
+/// <param name="PeerUrls">Where it may still run.</param>
+/// <param name="WasSeen">Whether its log was compared, or the operator has given it up although it answered.</param>
+public sealed record FormerMember(MemberId Id, string Name, IReadOnlyList<string> PeerUrls, bool WasSeen)
+{
+    public override string ToString() => Name.Length > 0 ? Name : $"member {Id}";
 }

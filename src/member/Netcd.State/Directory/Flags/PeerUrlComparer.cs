@@ -161,3 +161,6 @@ public sealed class PeerUrlComparer(HostLookup lookup, TimeProvider time, IMembe
         }
     }
 }
+
+/// <summary>Finds the addresses of a host name; throws <see cref="SocketException"/> if there are none.</summary>
+public delegate Task<IPAddress[]> HostLookup(string host, CancellationToken cancellation);

@@ -395,3 +395,10 @@ public sealed class EntryApplier
         _effects.Revision = revision;
     }
 }
+
+/// <summary>Who is told what the entries do. No result depends on them.</summary>
+/// <param name="Steps">Measures transactions.</param>
+/// <param name="AuthLog">Logs changes of users and roles.</param>
+/// <param name="ClusterLog">Logs changes of members, alarms and versions.</param>
+/// <param name="Keys">Lists the keys that each entry writes, for the access log.</param>
+public sealed record ApplyReports(ITxnSteps Steps, AuthLog? AuthLog, ClusterLog? ClusterLog, WrittenKeys? Keys);

@@ -211,3 +211,23 @@ public sealed class SimpleTokens(TimeSpan lifetime, TimeProvider time, int token
         }
     }
 }
+
+/// <summary>An issued token. It is no object, because a collection of very many would stop the member.</summary>
+/// <param name="Secret">The characters before the dot.</param>
+/// <param name="Owner">The user.</param>
+/// <param name="Expiry">A timestamp.</param>
+internal record struct SimpleToken(UInt128 Secret, TokenOwner Owner, long Expiry)
+{
+    public readonly bool IsValid(long now) => now <= Expiry && !Owner.IsRevoked;
+}
+
+/// <summary>What the simple tokens of one user share, until the user is deleted or gets a new password.</summary>
+internal sealed class TokenOwner(byte[] name)
+{
+    public byte[] Name { get; } = name;
+
+    /// <summary>Number of tokens that are kept, including expired ones.</summary>
+    public int Tokens { get; set; }
+
+    public bool IsRevoked { get; set; }
+}

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.Protobuf;
@@ -213,3 +214,9 @@ public sealed class BodyWriter
         _buffer = larger;
     }
 }
+
+/// <summary>Records that belong to a body but are still in the store.</summary>
+/// <param name="Position">Their position, as an offset in the body's own bytes.</param>
+/// <param name="Records">The records, which the owner of this part must release.</param>
+[StructLayout(LayoutKind.Auto)]
+internal readonly record struct BodyPart(int Position, RangeSelection Records);

@@ -39,3 +39,22 @@ public struct AlarmRequestView
         return view;
     }
 }
+
+/// <summary>etcdserverpb.AlarmRequest.AlarmAction.</summary>
+public enum AlarmAction
+{
+    Get = 0,
+    Activate = 1,
+    Deactivate = 2,
+}
+
+/// <summary>etcdserverpb.AlarmType.</summary>
+public enum AlarmType
+{
+    None = 0,
+    NoSpace = 1,
+    Corrupt = 2,
+}
+
+/// <summary>A raised alarm.</summary>
+public readonly record struct Alarm(MemberId Member, AlarmType Type);

@@ -72,3 +72,22 @@ public ref struct CompareView
         return view;
     }
 }
+
+/// <summary>etcdserverpb.Compare.CompareResult: how the stored value must compare to the given one.</summary>
+public enum CompareResult
+{
+    Equal = 0,
+    Greater = 1,
+    Less = 2,
+    NotEqual = 3,
+}
+
+/// <summary>etcdserverpb.Compare.CompareTarget: the part of a key that is compared.</summary>
+public enum CompareTarget
+{
+    Version = 0,
+    Create = 1,
+    Mod = 2,
+    Value = 3,
+    Lease = 4,
+}

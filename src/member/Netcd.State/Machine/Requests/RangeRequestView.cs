@@ -88,3 +88,21 @@ public ref struct RangeRequestView
         return view;
     }
 }
+
+/// <summary>etcdserverpb.RangeRequest.SortOrder.</summary>
+public enum SortOrder
+{
+    None = 0,
+    Ascend = 1,
+    Descend = 2,
+}
+
+/// <summary>etcdserverpb.RangeRequest.SortTarget.</summary>
+public enum SortTarget
+{
+    Key = 0,
+    Version = 1,
+    Create = 2,
+    Mod = 3,
+    Value = 4,
+}

@@ -99,3 +99,6 @@ public sealed class ObjectComparison
             key is null ? null : ObjectReader.Read(registry.Decrypt(key).Readable, registry.Kinds)?.Content;
     }
 }
+
+/// <summary>An object that was added (+), changed (~) or deleted (-), with a line for each changed field.</summary>
+public sealed record ObjectChange(char Mark, RegistryPlace Place, IReadOnlyList<string> Fields);

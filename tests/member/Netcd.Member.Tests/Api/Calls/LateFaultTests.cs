@@ -4,6 +4,7 @@ using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Loops;
 using Netcd.State.Machine;
+using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Tests.Calls;
 

@@ -32,8 +32,8 @@ public sealed class MaintenanceMethodTests
         api.Member.LeaderIs = MemberId.None;
         api.Member.Raised =
         [
-            new Alarm(new MemberId(7), State.Machine.Requests.AlarmType.NoSpace),
-            new Alarm(new MemberId(8), State.Machine.Requests.AlarmType.Corrupt),
+            new State.Machine.Requests.Alarm(new MemberId(7), State.Machine.Requests.AlarmType.NoSpace),
+            new State.Machine.Requests.Alarm(new MemberId(8), State.Machine.Requests.AlarmType.Corrupt),
         ];
         var status = (await api.MaintenanceAsync("Status", new StatusRequest())).As(StatusResponse.Parser);
         Assert.Equal(

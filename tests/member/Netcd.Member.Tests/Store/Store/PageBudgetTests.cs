@@ -1,5 +1,5 @@
-using Netcd.Store.Checkpoints;
 using Netcd.Store.Mvcc;
+using Netcd.Store.Scrubbing;
 using Netcd.Store.Storage;
 
 namespace Netcd.Store.Tests;
@@ -131,7 +131,7 @@ public sealed class PageBudgetTests
         var quota = FillAfterFreePages(twin) + (2 * Megabyte);
         using var sim = new SteppedStore(SteppedStore.RareCommits with { QuotaBytes = quota, DirtyBytesMax = Megabyte, DirtyBytesLimit = Megabyte });
         FillAfterFreePages(sim);
-        using var scan = new DeferredScan(sim.Opened.Store.State, lessor: null);
+        using var scan = new DatabaseScrub(sim.Opened.Store.State, lessor: null);
         Compact(sim);
         sim.Scheduler.RunFor(TimeSpan.FromSeconds(10));
 

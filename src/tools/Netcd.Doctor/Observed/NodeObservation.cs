@@ -1,8 +1,7 @@
-using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Doctor.Stopped;
 
-namespace Netcd.Doctor.Witnesses;
+namespace Netcd.Doctor.Observed;
 
 /// <summary>What was seen of a member on its own machine. Its name and endpoint are from its settings.</summary>
 public sealed record NodeObservation(string Name, string Endpoint)

@@ -8,13 +8,14 @@ using Netcd.Store.Mvcc;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 
-namespace Netcd.Store.Checkpoints;
+namespace Netcd.Store.Scrubbing;
 
 /// <summary>
-/// Reads one state of the file in steps, and compares it with its seal, the free pages and the device. After a start
-/// from a checkpoint, it also compares it with the live keys of the index and their leases.
+/// Looks for damage in the database. It reads every page that one committed state uses, in steps, and compares them
+/// with the seal and the list of free pages. The page cache can hide a bad disk, so it then reads them from the device
+/// too. After a start from a checkpoint, it also compares the records with the live keys of the index and their leases.
 /// </summary>
-internal sealed class DeferredScan : IDisposable
+internal sealed class DatabaseScrub : IDisposable
 {
     private readonly StoreState _state;
     private readonly Lessor? _lessor;
@@ -34,15 +35,15 @@ internal sealed class DeferredScan : IDisposable
     private bool _hasWalked;
 
     /// <exception cref="ObjectDisposedException">The backend is retired.</exception>
-    public DeferredScan(StoreState state, Lessor? lessor)
+    public DatabaseScrub(StoreState state, Lessor? lessor)
     {
         (_state, _lessor, _hasCheckpoint) = (state, lessor, state.IsUnchecked);
         var sink = state.Backend.Options.Damage;
         _check = new SealCheck(sink?.Known, sink?.GoesOn == true) { Visitor = _hasCheckpoint ? Visit : null };
         (_view, var walk) = state.Backend.BeginAudit(_check.Walk with
         {
-            ReadAheadBytes = DiskPolicy.DeferredScanStepBytes,
-            ExtraBytesMax = 4L * DiskPolicy.DeferredScanStepBytes,
+            ReadAheadBytes = DiskPolicy.ScrubStepBytes,
+            ExtraBytesMax = 4L * DiskPolicy.ScrubStepBytes,
         });
         _check.Begin(_view.Pages.Transaction, _view.Pages.Seal, walk);
         _device = walk.Device;
@@ -80,7 +81,7 @@ internal sealed class DeferredScan : IDisposable
 
         try
         {
-            return _device?.Continue(DiskPolicy.DeferredScanStepBytes) == true;
+            return _device?.Continue(DiskPolicy.ScrubStepBytes) == true;
         }
         catch (ObjectDisposedException) when (IsOutdated)
         {
@@ -100,7 +101,7 @@ internal sealed class DeferredScan : IDisposable
             _liveKeys = _state.Index.Count([], [0], _revision);
         }
 
-        if (_check.Continue(DiskPolicy.DeferredScanStepBytes))
+        if (_check.Continue(DiskPolicy.ScrubStepBytes))
         {
             return true;
         }

@@ -1,30 +1,31 @@
 using Netcd.Base;
 using Netcd.Disk.Background;
 using Netcd.Scheduling;
+using Netcd.Store.Checkpoints;
 using Netcd.Store.Mvcc;
 
-namespace Netcd.Store.Checkpoints;
+namespace Netcd.Store.Scrubbing;
 
 /// <summary>
-/// Runs the <see cref="DeferredScan"/>: after a start from a checkpoint, which has not read the database, then at every
-/// <see cref="CheckpointOptions.ScrubInterval"/>, and on request. If the scan is in the way of a compaction or of the
-/// quota, or a read fails, it is abandoned. It begins again after a <see cref="Rest"/> that doubles each time.
+/// Runs the <see cref="DatabaseScrub"/>: after a start from a checkpoint, which has not read the database, then at
+/// every <see cref="CheckpointOptions.ScrubInterval"/>, and on request. If the scrub is in the way of a compaction or
+/// of the quota, or a read fails, it is abandoned. It begins again after a <see cref="Rest"/> that doubles each time.
 /// </summary>
-internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, TimeProvider time) : IDisposable
+internal sealed class ScrubSchedule(MvccStore store, CheckpointOptions options, TimeProvider time) : IDisposable
 {
-    // A scan that a compaction has overtaken cannot compare the keys. It is repeated, but not for ever.
-    private const int ScansMax = 3;
+    // A scrub that a compaction has overtaken cannot compare the keys. It is repeated, but not for ever.
+    private const int ScrubsMax = 3;
 
-    private (DeferredScan Scan, long Began)? _running;
+    private (DatabaseScrub Scrub, long Began)? _running;
     private Rest _postponement;
-    private int _finishedScans;
+    private int _finishedScrubs;
     private long _endedAt = time.GetTimestamp();
     private volatile bool _isRequested;
 
-    // The compaction that the last scan came after, if that has found damage. A later one may have removed it.
+    // The compaction that the last scrub came after, if that has found damage. A later one may have removed it.
     private long? _damagedAfter;
 
-    /// <summary>Asks for a scan soon. Thread safe.</summary>
+    /// <summary>Asks for a scrub soon. Thread safe.</summary>
     public void Request() => _isRequested = true;
 
     public bool IsDue(StoreState state) => _postponement.IsOver(time)
@@ -34,7 +35,7 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
 
     public NextStep Continue(StoreState state)
     {
-        if (_running?.Scan.IsOutdated == true)
+        if (_running?.Scrub.IsOutdated == true)
         {
             Dispose();
             Request();
@@ -46,7 +47,7 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
         }
 
         var now = time.GetTimestamp();
-        if (_running?.Scan.IsInTheWay(store.IsDeletingRecords) == true)
+        if (_running?.Scrub.IsInTheWay(store.IsDeletingRecords) == true)
         {
             return Postpone(failure: null);
         }
@@ -54,13 +55,13 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
         if (_running is null)
         {
             (_isRequested, _damagedAfter) = (false, store.IsCompacting ? -1 : state.CompactRevision);
-            _running = (new DeferredScan(state, store.Lessor), now);
+            _running = (new DatabaseScrub(state, store.Lessor), now);
         }
 
-        var (scan, began) = _running.Value;
+        var (scrub, began) = _running.Value;
         try
         {
-            if (scan.Continue())
+            if (scrub.Continue())
             {
                 return NextStep.Pause(DiskPolicy.ScanPause(time.GetElapsedTime(now)));
             }
@@ -80,14 +81,14 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
             return End();
         }
 
-        if (scan.Difference is { } difference)
+        if (scrub.Difference is { } difference)
         {
             throw new CorruptionException("bucket key", $"{CheckpointOptions.DifferenceText}: {difference}");
         }
 
-        state.IsUnchecked &= !scan.ComparesKeys && ++_finishedScans < ScansMax;
-        options.Log?.Checked(scan.ReadBytes, scan.ComparesKeys, time.GetElapsedTime(began));
-        if (!scan.HasKnownDamage)
+        state.IsUnchecked &= !scrub.ComparesKeys && ++_finishedScrubs < ScrubsMax;
+        options.Log?.Checked(scrub.ReadBytes, scrub.ComparesKeys, time.GetElapsedTime(began));
+        if (!scrub.HasKnownDamage)
         {
             _damagedAfter = null;
             state.Backend.Options.Damage?.FoundSound(state.Backend.CommittedIndex);
@@ -96,10 +97,10 @@ internal sealed class ScanSchedule(MvccStore store, CheckpointOptions options, T
         return End();
     }
 
-    /// <summary>Ends the running scan, if there is one. Another may begin later.</summary>
+    /// <summary>Ends the running scrub, if there is one. Another may begin later.</summary>
     public void Dispose()
     {
-        _running?.Scan.Dispose();
+        _running?.Scrub.Dispose();
         _running = null;
     }
 

@@ -1,9 +1,0 @@
-namespace Netcd.State.Machine.Requests;
-
-/// <summary>etcdserverpb.AlarmType.</summary>
-public enum AlarmType
-{
-    None = 0,
-    NoSpace = 1,
-    Corrupt = 2,
-}
