@@ -56,9 +56,7 @@ public sealed class BadInputTests
             var result = await ProcessRunner.RunAsync(
                 program,
                 [
-                    $"--data-dir={directory.File("file")}/data", $"--listen-client-urls={client}",
-                    $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}",
-                    $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=default={peer}",
+                    $"--data-dir={directory.File("file")}/data", .. StartFlags.Urls(client, peer), $"--initial-cluster=default={peer}",
                 ],
                 timeLimit: TimeSpan.FromMinutes(3));
             Assert.Equal(1, result.ExitCode);

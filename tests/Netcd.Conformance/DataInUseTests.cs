@@ -66,9 +66,7 @@ public sealed class DataInUseTests
         var client = $"http://127.0.0.1:{clientPort}";
         var peer = $"http://127.0.0.1:{peerPort}";
         await using var second = EtcdServer.Launch(
-            kind, client, "--name=m1", $"--data-dir={directory.File("data")}", $"--listen-client-urls={client}",
-            $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-            $"--initial-cluster=m1={peer}");
+            kind, client, StartFlags.Of("m1", directory.File("data"), client, peer));
         Assert.Equal(1, await second.WaitForExitAsync());
         Assert.Contains(
             $"listen tcp 127.0.0.1:{peerPort}: bind: address already in use", second.Log, StringComparison.Ordinal);

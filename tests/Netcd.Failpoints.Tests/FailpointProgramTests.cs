@@ -76,9 +76,7 @@ public sealed class FailpointProgramTests : IDisposable
         var peer = $"http://127.0.0.1:{FreePorts.Take()}";
         string[] arguments =
         [
-            "--name=m1", $"--data-dir={_directory.File("data")}", $"--listen-client-urls={_client}",
-            $"--advertise-client-urls={_client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-            $"--initial-cluster=m1={peer}",
+            .. StartFlags.Of("m1", _directory.File("data"), _client, peer),
         ];
         return _member = Process.Start(new ProcessStartInfo(program, arguments)
         {

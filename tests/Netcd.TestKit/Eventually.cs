@@ -28,22 +28,37 @@ public static class Eventually
         Func<Task<T>> read, Func<T, bool> isRight, TimeSpan? limit = null,
         [CallerArgumentExpression(nameof(read))] string what = "", [CallerArgumentExpression(nameof(isRight))] string expected = "")
     {
-        var clock = Stopwatch.StartNew();
-        while (true)
+        var last = default(T);
+        if (await PollAsync(async () => isRight(last = await read()), limit, static _ => TimeSpan.FromMilliseconds(5)) is var (waited, answers))
         {
-            var answers = Seen.Begin();
-            var seen = await read();
-            if (isRight(seen))
-            {
-                return;
-            }
+            throw new TimeoutException($"waited {waited.TotalSeconds:f0} s for {what}\nexpected: {expected}\nlast saw: {last}{answers}");
+        }
+    }
 
+    /// <summary>For a condition that asks another process. The test fails with the problem if it does not come true.</summary>
+    /// <param name="pause">Gets the time that has passed. By default, it pauses for 20 ms.</param>
+    public static async Task UntilAsync(string problem, Func<Task<bool>> condition, TimeSpan? limit = null, Func<TimeSpan, TimeSpan>? pause = null)
+    {
+        if (await PollAsync(condition, limit, pause ?? (static _ => TimeSpan.FromMilliseconds(20))) is var (waited, answers))
+        {
+            Xunit.Assert.Fail($"{problem} after {waited}{answers}");
+        }
+    }
+
+    // Returns null if the condition has come true in time.
+    private static async Task<(TimeSpan Waited, string Answers)?> PollAsync(Func<Task<bool>> condition, TimeSpan? limit, Func<TimeSpan, TimeSpan> pause)
+    {
+        var clock = Stopwatch.StartNew();
+        for (var answers = Seen.Begin(); !await condition(); answers = Seen.Begin())
+        {
             if (clock.Elapsed >= (limit ?? TestTimeout.Limit))
             {
-                throw new TimeoutException($"waited {clock.Elapsed.TotalSeconds:f0} s for {what}\nexpected: {expected}\nlast saw: {seen}{answers}");
+                return (clock.Elapsed, $"{answers}");
             }
 
-            await Task.Delay(5);
+            await Task.Delay(pause(clock.Elapsed));
         }
+
+        return null;
     }
 }

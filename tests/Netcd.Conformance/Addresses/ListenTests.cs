@@ -1,4 +1,3 @@
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -74,9 +73,7 @@ public sealed class ListenTests
     {
         var (client, peer, metrics) = (FreePorts.Take(), FreePorts.Take(), FreePorts.Take());
         await using var member = new ListeningMember(
-            kind, $"http://127.0.0.1:{peer}", $"--listen-client-urls={Twice(client)}",
-            $"--advertise-client-urls={Twice(client)}", $"--listen-peer-urls={Twice(peer)}",
-            $"--initial-advertise-peer-urls={Twice(peer)}", $"--listen-metrics-urls={Twice(metrics)}");
+            kind, $"http://127.0.0.1:{peer}", [.. StartFlags.Urls(Twice(client), Twice(peer)), $"--listen-metrics-urls={Twice(metrics)}"]);
         await member.Server.WaitReadyAsync();
         using var api = new V3Client($"http://127.0.0.1:{client}");
         var listed = Assert.Single((await api.MembersAsync()).Members);
@@ -107,7 +104,7 @@ public sealed class ListenTests
         foreach (var scheme in new[] { "http", "https" })
         {
             // One of several listeners may open a moment after the first.
-            await EtcdCluster.UntilAsync($"no answer to {scheme}", async () =>
+            await Eventually.UntilAsync($"no answer to {scheme}", async () =>
             {
                 try
                 {

@@ -1,4 +1,3 @@
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -42,7 +41,7 @@ public sealed class WildcardEndpointTests
         foreach (var address in new[] { "127.0.0.1", "[::1]" })
         {
             // The metrics page of a grpc-proxy is that of the member.
-            await EtcdCluster.UntilAsync($"no metrics on {address}", async () =>
+            await Eventually.UntilAsync($"no metrics on {address}", async () =>
             {
                 Assert.False(proxy.HasExited, proxy.Log);
                 try

@@ -4,6 +4,7 @@ using Netcd.Conformance.Infrastructure;
 using Netcd.Conformance.LongRunning;
 using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Auth;
 
@@ -91,7 +92,7 @@ public sealed class AuthClusterTests
 
         await laggard.StartAsync();
         var late = new AuthCalls(laggard.Client);
-        await EtcdCluster.UntilAsync("nobody can log in", async () =>
+        await Eventually.UntilAsync("nobody can log in", async () =>
             (await late.AskAsync("Auth/Authenticate", new AuthenticateRequest { Name = "changes", Password = "new-pw" }))
                 .StartsWith("OK", StringComparison.Ordinal));
         await laggard.Server.WaitForLogAsync("applied snapshot", LogLimit);
@@ -131,7 +132,7 @@ public sealed class AuthClusterTests
         await auth.AddRoleAsync("unrelated");
 
         // They come a second apart, so by then the leader no longer keeps entries for the silent member.
-        await EtcdCluster.UntilAsync("the leader saves no snapshots", async () =>
+        await Eventually.UntilAsync("the leader saves no snapshots", async () =>
         {
             await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => auth.PutAsync("k")));
             return next.Server.Log.Split("saved snapshot to disk").Length > 5;
@@ -227,7 +228,7 @@ public sealed class AuthClusterTests
         }
         while (put == "NotFound: etcdserver: requested lease not found");
         Assert.Equal("OK", put);
-        await EtcdCluster.UntilAsync("the lease lives on", async () =>
+        await Eventually.UntilAsync("the lease lives on", async () =>
             await auth.AskAsync("KV/Range", new RangeRequest { Key = V3Client.Bytes("leased") }) == "OK 0");
     }
 }

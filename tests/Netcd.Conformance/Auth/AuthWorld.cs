@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Auth;
 

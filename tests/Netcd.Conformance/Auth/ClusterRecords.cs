@@ -1,6 +1,7 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Auth;
 
@@ -14,7 +15,7 @@ internal static class ClusterRecords
         var auth = new AuthCalls(cluster.Members[0].Client);
         auth.Token = await auth.LoginAsync("root", "root-pw");
         var options = new CallOptions { Metadata = [new("token", auth.Token)] };
-        await EtcdCluster.UntilAsync("members have not applied the same", async () =>
+        await Eventually.UntilAsync("members have not applied the same", async () =>
         {
             try
             {

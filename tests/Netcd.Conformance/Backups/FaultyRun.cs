@@ -63,7 +63,7 @@ internal sealed class FaultyRun(EtcdCluster cluster, BackupPlace place, ulong se
         // This is the only gap: the cluster forgets changes that no backup has seen.
         // A busy machine may write nothing in a given time, and a compaction keeps the last change.
         var goal = _load.Revision + 5;
-        await EtcdCluster.UntilAsync("too few changes", async () =>
+        await Eventually.UntilAsync("too few changes", async () =>
         {
             await _load.RunAsync(Phase / 2);
             return _load.Revision >= goal;

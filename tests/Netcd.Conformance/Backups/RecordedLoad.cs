@@ -4,6 +4,7 @@ using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
 using Netcd.Proto.Mvcc;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Backups;
 
@@ -47,7 +48,7 @@ internal sealed class RecordedLoad(EtcdCluster cluster, Prng random)
     }
 
     /// <summary>Reads all revisions that are not recorded yet.</summary>
-    public Task RecordAsync() => EtcdCluster.UntilAsync("the cluster cannot be read", async () =>
+    public Task RecordAsync() => Eventually.UntilAsync("the cluster cannot be read", async () =>
     {
         try
         {

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -42,7 +41,7 @@ internal sealed class RunningBackup : IAsyncDisposable
         var reached = DateTimeOffset.UnixEpoch;
         try
         {
-            await EtcdCluster.UntilAsync($"the backup's {metric} time is behind", async () => time
+            await Eventually.UntilAsync($"the backup's {metric} time is behind", async () => time
                 < (reached = DateTimeOffset.FromUnixTimeMilliseconds((long)(Seen.Note(await MetricAsync($"{metric}_timestamp_seconds")) * 1000))));
         }
         catch (Xunit.Sdk.FailException problem)

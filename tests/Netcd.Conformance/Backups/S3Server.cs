@@ -1,4 +1,3 @@
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -50,7 +49,7 @@ internal sealed class S3Server : IAsyncDisposable
                 .. PortFlags.Zip(_ports, static (flag, port) => $"-{flag}={port}"),
             ],
             new Dictionary<string, string>(Environment, StringComparer.Ordinal) { ["TMPDIR"] = _directory.Path });
-        await EtcdCluster.UntilAsync("SeaweedFS does not store files", async () =>
+        await Eventually.UntilAsync("SeaweedFS does not store files", async () =>
         {
             Assert.False(_process.HasExited, _process.Log);
             await PutAsync(Bucket);

@@ -63,7 +63,7 @@ public sealed class TimelineTests
         await using var backup = place.Start(server.ClientUrl);
         await backup.CatchUpAsync();
         await new Etcdctl(server.ClientUrl).OkAsync("user", "add", "ada:password");
-        await EtcdCluster.UntilAsync("no snapshot has the user", async () => (await place.SpansAsync())[0].Snapshots == 2);
+        await Eventually.UntilAsync("no snapshot has the user", async () => (await place.SpansAsync())[0].Snapshots == 2);
         await backup.StopAsync();
         Assert.NotEmpty((await place.UtlAsync("restore", $"--data-dir={directory.File("restored")}")).Success);
         await using var restored = await EtcdServer.StartAsync(ServerKind.Go, directory.File("restored"));
@@ -186,7 +186,7 @@ public sealed class TimelineTests
         Assert.Equal(1, second.ExitCode);
         Assert.Contains("another backup is writing", second.Error, StringComparison.Ordinal);
         await PutAsync(server.ClientUrl, "v", 3);
-        await EtcdCluster.UntilAsync("the first snapshot is kept", async () => (await place.SpansAsync())[0].First == 4);
+        await Eventually.UntilAsync("the first snapshot is kept", async () => (await place.SpansAsync())[0].First == 4);
         await backup.StopAsync();
         Assert.Contains("is sound", (await place.CtlAsync("backup", "verify")).Success, StringComparison.Ordinal);
         Assert.Equal("k\nv\n", (await place.UtlAsync("get", "k")).Success);

@@ -93,8 +93,7 @@ public sealed class CertificateFileTests
 
     private static string[] MemberFlags(TemporaryDirectory directory, string peer, string client) =>
     [
-        $"--data-dir={directory.File("data")}", $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
-        $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=default={peer}",
+        $"--data-dir={directory.File("data")}", .. StartFlags.Urls(client, peer), $"--initial-cluster=default={peer}",
     ];
 
     private static string[] Flags(TemporaryDirectory directory, string prefix) =>

@@ -67,9 +67,8 @@ public sealed class DiscoveryFlagTests
         using var directory = new TemporaryDirectory();
         var (url, peer) = ($"https://127.0.0.1:{FreePorts.Take()}", $"http://127.0.0.1:{FreePorts.Take()}");
         await using var service = await EtcdServer.StartWithAsync(
-            ServerKind.Go, url, $"--data-dir={directory.File("service")}", $"--listen-client-urls={url}",
-            $"--advertise-client-urls={url}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-            $"--initial-cluster=default={peer}", "--auto-tls");
+            ServerKind.Go, url, [$"--data-dir={directory.File("service")}", .. StartFlags.Urls(url, peer),
+            $"--initial-cluster=default={peer}", "--auto-tls"]);
         await new Etcdctl(url, "--insecure-skip-tls-verify", "--insecure-transport=false")
             .OkAsync("put", "/_etcd/registry/token/_config/size", "1");
         var endpoint = url["https://".Length..];
@@ -95,16 +94,13 @@ public sealed class DiscoveryFlagTests
             ServerKind.Netcd,
             client,
             [
-                "--name=m1", $"--data-dir={directory.File(Guid.NewGuid().ToString())}",
-                $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
-                $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}", .. flags,
+                "--name=m1", $"--data-dir={directory.File(Guid.NewGuid().ToString())}", .. StartFlags.Urls(client, peer), .. flags,
             ]);
     }
 
     private static string[] Flags(TemporaryDirectory directory, string client, string peer, params string[] more) =>
     [
-        "--name=m1", $"--data-dir={directory.File("data")}", $"--listen-client-urls={client}",
-        $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
+        "--name=m1", $"--data-dir={directory.File("data")}", .. StartFlags.Urls(client, peer),
         "--discovery=http://discovery.invalid/token", .. more,
     ];
 

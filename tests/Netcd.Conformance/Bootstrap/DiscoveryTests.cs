@@ -51,9 +51,8 @@ public sealed class DiscoveryTests
         var (client, peer) = ($"http://127.0.0.1:{FreePorts.Take()}", $"http://127.0.0.1:{FreePorts.Take()}");
         await using var member = EtcdServer.LaunchUnder(
             ["env", $"HTTP_PROXY=127.0.0.1:{FreePorts.Take()}"], ServerKind.Netcd, client,
-            $"--data-dir={directory.File("data")}", $"--listen-client-urls={client}",
-            $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-            $"--discovery={service.ClientUrl}/v2/keys/");
+            [$"--data-dir={directory.File("data")}", .. StartFlags.Urls(client, peer),
+            $"--discovery={service.ClientUrl}/v2/keys/"]);
         await member.WaitReadyAsync();
         Assert.Contains($"default={peer}", await http.GetStringAsync($"{service.ClientUrl}/v2/keys/"));
     }
@@ -114,9 +113,7 @@ public sealed class DiscoveryTests
             ServerKind.Go,
             url,
             [
-                "--name=m1", $"--data-dir={directory.File("service")}", $"--listen-client-urls={url}",
-                $"--advertise-client-urls={url}", $"--listen-peer-urls={peer}",
-                $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=m1={peer}",
+                .. StartFlags.Of("m1", directory.File("service"), url, peer),
                 .. certificates.MutualTlsFlags,
             ]);
         var ctl = new Etcdctl(url, certificates.ClientFlags("healthcheck-client"));
@@ -161,9 +158,7 @@ public sealed class DiscoveryTests
             member.Kind,
             member.ClientUrl,
             [
-                $"--name={member.Name}", $"--data-dir={member.DataDirectory}", $"--listen-client-urls={member.ClientUrl}",
-                $"--advertise-client-urls={member.ClientUrl}", $"--listen-peer-urls={member.PeerUrl}",
-                $"--initial-advertise-peer-urls={member.PeerUrl}", .. flags,
+                $"--name={member.Name}", $"--data-dir={member.DataDirectory}", .. StartFlags.Urls(member.ClientUrl, member.PeerUrl), .. flags,
             ]);
 
     private static async Task AssertOneClusterAsync(List<FoundMember> members)

@@ -50,8 +50,7 @@ public sealed partial class StartRefusalTests
         var client = $"{clientScheme}://127.0.0.1:{FreePorts.Take()}";
         string[] urls =
         [
-            $"--listen-client-urls={client}", $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}",
-            $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=default={peer}",
+            .. StartFlags.Urls(client, peer), $"--initial-cluster=default={peer}",
         ];
         string[] arguments = [.. urls, .. flags.Select(flag => flag.Replace("{missing}", "/nowhere/x.pem"))];
         var go = await RefusalOfAsync(ServerKind.Go, arguments, message);
@@ -71,9 +70,7 @@ public sealed partial class StartRefusalTests
         var client = $"http://127.0.0.1:{FreePorts.Take()}";
         string[] arguments =
         [
-            $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
-            $"--listen-peer-urls=http://{host}:{port}", $"--initial-advertise-peer-urls=http://{host}:{port}",
-            $"--initial-cluster=default=http://{host}:{port}",
+            .. StartFlags.Urls(client, $"http://{host}:{port}"), $"--initial-cluster=default=http://{host}:{port}",
         ];
         var go = await RefusalOfAsync(ServerKind.Go, arguments);
         Assert.Equal($"listen tcp 127.0.0.1:{port}: bind: address already in use", go);
@@ -115,7 +112,7 @@ public sealed partial class StartRefusalTests
                 new ClusterOptions(ServerKind.Netcd, ServerKind.Go, ServerKind.Netcd));
             var lost = cluster.Members[2];
             lost.Kind = kind;
-            await EtcdCluster.UntilAsync($"{lost} starts", () => IsRefusedWithoutDiskAsync(lost));
+            await Eventually.UntilAsync($"{lost} starts", () => IsRefusedWithoutDiskAsync(lost));
             Assert.Equal(1, await lost.Server.WaitForExitAsync());
             Assert.Matches("member [0-9a-f]+ has already been bootstrapped", ErrorOf(lost.Server.Log));
         }

@@ -61,10 +61,7 @@ public sealed class V2ContentTests
             kind,
             "",
             [
-                "--name=m1", $"--data-dir={data}", $"--listen-client-urls=http://127.0.0.1:{client}",
-                $"--advertise-client-urls=http://127.0.0.1:{client}", $"--listen-peer-urls=http://127.0.0.1:{peer}",
-                $"--initial-advertise-peer-urls=http://127.0.0.1:{peer}",
-                $"--initial-cluster=m1=http://127.0.0.1:{peer}", .. flags,
+                .. StartFlags.Of("m1", data, $"http://127.0.0.1:{client}", $"http://127.0.0.1:{peer}"), .. flags,
             ]);
         Assert.Equal(1, await server.WaitForExitAsync());
         var line = server.Log.Split('\n').Single(

@@ -3,6 +3,7 @@ using Netcd.Client;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.Mvcc;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.ClientLibrary;
@@ -110,7 +111,7 @@ public sealed class ClientFaultTests(ITestOutputHelper output)
         EtcdClient client, LeaseKeepAlive keepAlive, long id, CancellationToken stop)
     {
         Assert.False(keepAlive.Lost.IsCancellationRequested, "the lease was lost");
-        await EtcdCluster.UntilAsync("the lease is not kept", async () =>
+        await Eventually.UntilAsync("the lease is not kept", async () =>
         {
             var left = await Repeated.AskAsync(() => client.Leases.TimeToLiveAsync(id, cancellationToken: stop));
             Assert.InRange(left.TTL, -1, LeaseSecondsMax);

@@ -73,9 +73,7 @@ public sealed class ClientIdentityTests
         await using var server = await EtcdServer.StartWithAsync(
             kind, url,
             [
-                "--name=m1", $"--data-dir={directory.File("data")}", $"--listen-client-urls={url}",
-                $"--advertise-client-urls={url}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-                $"--initial-cluster=m1={peer}", .. pki.MutualTlsFlags,
+                .. StartFlags.Of("m1", directory.File("data"), url, peer), .. pki.MutualTlsFlags,
             ]);
         const string Client = "apiserver-etcd-client";
         var good = new EtcdTlsOptions

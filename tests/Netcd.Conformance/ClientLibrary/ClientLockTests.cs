@@ -223,5 +223,5 @@ public sealed class ClientLockTests
     }
 
     private static Task UntilAsync(Func<Task<bool>> condition) =>
-        Cluster.EtcdCluster.UntilAsync("it did not come so far", condition, Limit);
+        Eventually.UntilAsync("it did not come so far", condition, Limit);
 }

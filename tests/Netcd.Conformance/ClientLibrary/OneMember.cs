@@ -45,7 +45,7 @@ internal sealed class OneMember : IAsyncDisposable
     }
 
     public static Task UntilAsync(Func<Task<bool>> condition, TimeSpan? limit = null) =>
-        Cluster.EtcdCluster.UntilAsync("it did not come so far", condition, limit ?? TimeSpan.FromMinutes(2));
+        Eventually.UntilAsync("it did not come so far", condition, limit ?? TimeSpan.FromMinutes(2));
 
     /// <summary>Creates another client of the member.</summary>
     public EtcdClient NewClient() => new(Client.Options);

@@ -1,7 +1,7 @@
 using Netcd.Client;
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.ClientLibrary;
 
@@ -14,7 +14,7 @@ internal static class Repeated
     public static async Task<T> AskAsync<T>(Func<Task<T>> call)
     {
         T? answer = default;
-        await EtcdCluster.UntilAsync("the call is not answered", async () =>
+        await Eventually.UntilAsync("the call is not answered", async () =>
         {
             try
             {

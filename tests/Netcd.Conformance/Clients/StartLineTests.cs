@@ -1,4 +1,3 @@
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -14,6 +13,6 @@ public sealed class StartLineTests
         const string Line = "\"msg\":\"grpc service status changed\",\"service\":\"\",\"status\":\"SERVING\"}";
         using var directory = new TemporaryDirectory();
         await using var server = await EtcdServer.StartAsync(kind, directory.File("data"));
-        await EtcdCluster.UntilAsync("the line is missing", () => Task.FromResult(server.Log.Contains(Line, StringComparison.Ordinal)));
+        await Eventually.UntilAsync("the line is missing", () => Task.FromResult(server.Log.Contains(Line, StringComparison.Ordinal)));
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc;
 using Netcd.Grpc.Client;
@@ -11,9 +10,6 @@ namespace Netcd.Conformance.Cluster;
 internal sealed class EtcdCluster : IAsyncDisposable
 {
     private const string ClientName = "apiserver-etcd-client";
-
-    private static readonly TimeSpan SettleLimit = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(20);
 
     private readonly TemporaryDirectory _directory = new();
     private readonly List<ManagedMember> _members = [];
@@ -121,7 +117,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
     public async Task<ManagedMember> LeaderAmongAsync(IEnumerable<ManagedMember> members)
     {
         ManagedMember? leader = null;
-        await UntilAsync("no leader", async () =>
+        await Eventually.UntilAsync("no leader", async () =>
         {
             var statuses = await StatusesAsync(members);
             leader = statuses
@@ -137,7 +133,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
     /// <summary>Waits until every running member reports the same leader and serves a linearizable read.</summary>
     public async Task WaitHealthyAsync(TimeSpan? limit = null)
     {
-        await UntilAsync("the cluster is not healthy", IsHealthyAsync, limit);
+        await Eventually.UntilAsync("the cluster is not healthy", IsHealthyAsync, limit);
         _calm = [.. _members.Select(member => (member, member.Changes))];
     }
 
@@ -151,7 +147,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
     public async Task MoveLeaderAsync(ManagedMember target)
     {
         var id = (await target.Client.StatusAsync()).Header.MemberId;
-        await UntilAsync($"{target} does not lead", async () =>
+        await Eventually.UntilAsync($"{target} does not lead", async () =>
         {
             // On a busy machine, the leader may fail before the transfer, or another one may be elected after it.
             if (await LeaderAsync() is var leader && leader != target)
@@ -184,7 +180,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
     /// Asserts that all members have the same keys, revisions and values at the newest revision that all have.
     /// </summary>
     public Task AssertSameHashesAsync(IReadOnlyList<ManagedMember>? among = null) =>
-        UntilAsync("no common revision to hash", async () =>
+        Eventually.UntilAsync("no common revision to hash", async () =>
         {
             var hashes = await HashesAsync(among);
             Assert.True(
@@ -192,20 +188,6 @@ internal sealed class EtcdCluster : IAsyncDisposable
                 $"hashes differ: {string.Join("; ", hashes ?? [])}");
             return hashes is not null;
         });
-
-    public static async Task UntilAsync(string problem, Func<Task<bool>> condition, TimeSpan? limit = null)
-    {
-        var clock = Stopwatch.StartNew();
-        for (var seen = Seen.Begin(); !await condition(); seen = Seen.Begin())
-        {
-            if (clock.Elapsed >= (limit ?? SettleLimit))
-            {
-                Assert.Fail($"{problem} after {clock.Elapsed}{seen}");
-            }
-
-            await Task.Delay(PollPause);
-        }
-    }
 
     /// <summary>
     /// Whether the response was lost with a process or connection, or the call was rejected because there was no
@@ -274,7 +256,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
 
     // A leader that is elected before the last member listens sets the version 3.0, and raises it some seconds later.
     // Until then netcd refuses new passwords. It logs the first version before it serves clients.
-    private Task WaitForVersionAsync() => UntilAsync("the cluster version stays at 3.0", () => Task.FromResult(
+    private Task WaitForVersionAsync() => Eventually.UntilAsync("the cluster version stays at 3.0", () => Task.FromResult(
         _members.Where(member => member.Kind is ServerKind.Netcd or ServerKind.NetcdBuilt).Select(member => member.Server.Log).All(log =>
             !log.Contains("\"cluster-version\":\"3.0\"", StringComparison.Ordinal)
             || log.Contains("updated cluster version", StringComparison.Ordinal))));

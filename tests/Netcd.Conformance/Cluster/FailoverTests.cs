@@ -2,6 +2,7 @@ using System.Text.Json;
 using Netcd.Conformance.Cluster.Load;
 using Netcd.Conformance.Durability;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Cluster;
@@ -76,7 +77,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
         }
 
         Assert.Equal(Size, list.TrimEnd().Split('\n').Length);
-        await EtcdCluster.UntilAsync("not all are healthy", async () =>
+        await Eventually.UntilAsync("not all are healthy", async () =>
         {
             var health = await cluster.Ctl(cluster.Members[0]).RunAsync("endpoint", "health", "--cluster");
             return health.ExitCode == 0
@@ -84,7 +85,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
         });
 
         // etcdctl queries one member after the other. On a busy machine, there may be an election in between.
-        await EtcdCluster.UntilAsync("members do not agree", async () =>
+        await Eventually.UntilAsync("members do not agree", async () =>
         {
             var term = await TermAsync(cluster);
             var status = await ctl.OkAsync("endpoint", "status", "-w", "json");

@@ -24,7 +24,7 @@ public sealed class HandOverTests
 
         gate.Stall(hung);
         await follower.Client.PutAsync("k", "during");
-        await EtcdCluster.UntilAsync("the member with the hung disk still leads", async () =>
+        await Eventually.UntilAsync("the member with the hung disk still leads", async () =>
             await cluster.LeaderAmongAsync(cluster.Members.Skip(1)) != hung);
         await follower.Client.PutAsync("k", "after");
         await hung.Server.WaitForLogAsync("the disk of the leader hangs; transferring leadership", TimeSpan.FromMinutes(1));
@@ -43,7 +43,7 @@ public sealed class HandOverTests
         await using var cluster = await StartAsync(others, "--leader-priority=-1");
         var distant = cluster.Members[0];
         await MoveLeadUntilPriorityActsAsync(cluster, distant);
-        await EtcdCluster.UntilAsync("the distant member still leads", async () => await cluster.LeaderAsync() != distant);
+        await Eventually.UntilAsync("the distant member still leads", async () => await cluster.LeaderAsync() != distant);
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class HandOverTests
         await using var cluster = await StartAsync(others, "--leader-priority=1");
         var preferred = cluster.Members[0];
         await MoveLeadUntilPriorityActsAsync(cluster, cluster.Members[1]);
-        await EtcdCluster.UntilAsync("the preferred member does not lead", async () => await cluster.LeaderAsync() == preferred);
+        await Eventually.UntilAsync("the preferred member does not lead", async () => await cluster.LeaderAsync() == preferred);
     }
 
     [Theory]
@@ -73,7 +73,7 @@ public sealed class HandOverTests
         gate.Stall(cluster.Members[1]);
         gate.Stall(cluster.Members[2]);
         await cluster.Ctl(sound).RunAsync("--command-timeout=4s", "put", "k", "v");
-        await EtcdCluster.UntilAsync("the member still looks healthy", async () =>
+        await Eventually.UntilAsync("the member still looks healthy", async () =>
             (await cluster.Ctl(sound).RunAsync("--command-timeout=3s", "get", "health")).ExitCode != 0);
 
         gate.ResumeAll();
@@ -89,7 +89,7 @@ public sealed class HandOverTests
     {
         cluster.ExpectFailures();
         var (before, id) = (Actions(), (await target.Client.StatusAsync()).Header.MemberId);
-        await EtcdCluster.UntilAsync("the member with a priority has not acted", async () =>
+        await Eventually.UntilAsync("the member with a priority has not acted", async () =>
         {
             if (await cluster.LeaderAsync() is var leader && leader != target && Actions() == before)
             {

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Netcd.Conformance.Cluster.Load;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Cluster;
@@ -68,12 +69,12 @@ public sealed partial class LaggardTests(ITestOutputHelper output)
         var line = (await ctl.OkAsync("member", "list")).Split('\n')
             .Single(line => line.Contains($", {lost.Name}, ", StringComparison.Ordinal));
         var id = line.Split(',')[0];
-        await EtcdCluster.UntilAsync("the member cannot be removed", async () =>
+        await Eventually.UntilAsync("the member cannot be removed", async () =>
             await ctl.RunAsync("member", "remove", id) is var removed
             && (removed.ExitCode == 0 || removed.Error.Contains("member not found", StringComparison.Ordinal)));
         await cluster.DropAsync(lost);
         var fresh = cluster.Add(kind);
-        await EtcdCluster.UntilAsync("the member cannot be added", async () =>
+        await Eventually.UntilAsync("the member cannot be added", async () =>
             await ctl.RunAsync("member", "add", fresh.Name, $"--peer-urls={fresh.PeerUrl}") is var added
             && (added.ExitCode == 0 || added.Error.Contains("Peer URLs already exists", StringComparison.Ordinal)));
         fresh.JoinsExisting = true;
@@ -91,7 +92,7 @@ public sealed partial class LaggardTests(ITestOutputHelper output)
         late.Launch();
         await late.Server.WaitReadyAsync();
         var revision = (await leader.Client.StatusAsync()).Header.Revision;
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             "the member does not catch up",
             async () => (await late.Client.StatusAsync()).Header.Revision >= revision, CatchUpLimit);
         var took = clock.Elapsed;

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Cluster;
 
@@ -78,9 +79,7 @@ internal sealed class ManagedMember : IAsyncDisposable
 
     public string[] Arguments =>
     [
-        $"--name={Name}", $"--data-dir={DataDirectory}", $"--listen-client-urls={ClientUrl}",
-        $"--advertise-client-urls={ClientUrl}", $"--listen-peer-urls={PeerUrl}",
-        $"--initial-advertise-peer-urls={PeerUrl}", $"--initial-cluster={InitialCluster}",
+        .. StartFlags.Of(Name, DataDirectory, ClientUrl, PeerUrl, InitialCluster),
         $"--initial-cluster-state={(JoinsExisting ? "existing" : "new")}", "--initial-cluster-token=netcd-test",
         .. Flags, .. OwnFlags,
     ];
@@ -129,7 +128,7 @@ internal sealed class ManagedMember : IAsyncDisposable
         // The other threads go on until the one that takes the signal gets a processor.
         if (signal == "STOP")
         {
-            await EtcdCluster.UntilAsync(
+            await Eventually.UntilAsync(
                 $"{this} has not stopped", () => Task.FromResult(Directory.GetDirectories($"/proc/{Server.ProcessId}/task").All(IsStopped)));
         }
 

@@ -199,7 +199,7 @@ internal sealed partial class MembershipWalk : IAsyncDisposable
     private async Task<ProcessResult> RunUntilAsync(ManagedMember through, string[] transient, string[] arguments)
     {
         ProcessResult? result = null;
-        await EtcdCluster.UntilAsync(string.Join(' ', arguments), async () =>
+        await Eventually.UntilAsync(string.Join(' ', arguments), async () =>
         {
             result = await _cluster.Ctl(through).RunAsync(arguments);
             return !(Transient.IsSaidIn(result.Error) && through.Client.MayRepeat)

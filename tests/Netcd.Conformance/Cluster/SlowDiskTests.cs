@@ -70,7 +70,7 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
         using var client = member.NewClient();
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var put = client.PutAsync("k", "v");
-        await EtcdCluster.UntilAsync("no write is under way", async () =>
+        await Eventually.UntilAsync("no write is under way", async () =>
             (await http.GetStringAsync(new Uri($"{member.ClientUrl}/metrics")))
                 .Contains("\netcd_server_proposals_pending 1\n", StringComparison.Ordinal));
         var stopping = member.StopAsync();

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Netcd.Conformance.Cluster.PeerPort;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Cluster;
 
@@ -81,7 +82,7 @@ public sealed class StaleMemberTests : IDisposable
         await cluster.MoveLeaderAsync(leader);
         await leader.Client.PutAsync("k", "v");
         var calm = new Dictionary<ManagedMember, StatusResponse>();
-        await EtcdCluster.UntilAsync("the members have not applied the put", async () =>
+        await Eventually.UntilAsync("the members have not applied the put", async () =>
         {
             foreach (var member in cluster.Members)
             {
@@ -94,7 +95,7 @@ public sealed class StaleMemberTests : IDisposable
         var lines = new List<string>();
         await AskAllAsync("following");
         await leader.SignalAsync("STOP");
-        await EtcdCluster.UntilAsync("the voter keeps its leader", async () => (await voter.Client.StatusAsync()).Leader == 0);
+        await Eventually.UntilAsync("the voter keeps its leader", async () => (await voter.Client.StatusAsync()).Leader == 0);
         await AskAllAsync("cut off");
         await AskAllAsync("behind");
         return lines;
@@ -171,7 +172,7 @@ public sealed class StaleMemberTests : IDisposable
     // A heartbeat as the leader would send it five elections later.
     private async Task AnnounceLaterTermAsync(ManagedMember member, StatusResponse calm)
     {
-        await EtcdCluster.UntilAsync("the member ignores the heartbeat", async () =>
+        await Eventually.UntilAsync("the member ignores the heartbeat", async () =>
         {
             using var request = RaftBytes.Request(
                 member.PeerUrl, calm.Header.ClusterId, calm.Leader, RaftBytes.Message(RaftBytes.Heartbeat, calm.Header.MemberId, calm.Leader, calm.RaftTerm + 5));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Netcd.Conformance.Auth;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
@@ -154,12 +153,7 @@ public sealed class RecipeClusterTests
 
     private static async Task LineAsync(Caller root, string prefix, int count)
     {
-        var clock = Stopwatch.StartNew();
-        while (await root.CountAsync(prefix) != count)
-        {
-            Assert.True(clock.Elapsed < Patience, $"there are not {count} below {prefix}");
-            await Task.Delay(10);
-        }
+        await Eventually.UntilAsync($"there are not {count} below {prefix}", async () => await root.CountAsync(prefix) == count, Patience);
     }
 
     private sealed record Caller(ManagedMember Member, string? Token)

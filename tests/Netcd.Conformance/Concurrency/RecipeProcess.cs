@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Concurrency;
 
@@ -40,12 +41,7 @@ internal sealed class RecipeProcess : IDisposable
     /// <summary>Waits until the output contains a text.</summary>
     public async Task WaitForAsync(string text, TimeSpan limit)
     {
-        var clock = Stopwatch.StartNew();
-        while (!Output.Contains(text, StringComparison.Ordinal))
-        {
-            Assert.True(clock.Elapsed < limit, $"'{text}' was not said in {limit}; but: {Output}");
-            await Task.Delay(10);
-        }
+        await Eventually.MatchesAsync(() => Output, output => output.Contains(text, StringComparison.Ordinal), limit, expected: text);
     }
 
     /// <summary>Stops the process like Ctrl-C: it releases what it holds, and exits.</summary>

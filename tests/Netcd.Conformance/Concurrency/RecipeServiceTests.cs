@@ -195,11 +195,7 @@ public sealed class RecipeServiceTests
 
     private static async Task LineAsync(V3Client client, string prefix, int count)
     {
-        using var limit = new CancellationTokenSource(Patience);
-        while (await CountAsync(client, prefix) != count)
-        {
-            await Task.Delay(10, limit.Token);
-        }
+        await Eventually.MatchesAsync(() => CountAsync(client, prefix), found => found == count, Patience);
     }
 
     private static async Task<long> CountAsync(V3Client client, string prefix) =>

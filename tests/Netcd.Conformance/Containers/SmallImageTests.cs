@@ -1,4 +1,5 @@
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Containers;
 
@@ -19,9 +20,7 @@ public sealed class SmallImageTests
         var url = $"https://127.0.0.1:{client}";
         string[] flags =
         [
-            "--name=node-1", "--data-dir=/data/etcd", $"--listen-client-urls={url}", $"--advertise-client-urls={url}",
-            $"--listen-peer-urls=https://127.0.0.1:{peer}", $"--initial-advertise-peer-urls=https://127.0.0.1:{peer}",
-            $"--initial-cluster=node-1=https://127.0.0.1:{peer}",
+            .. StartFlags.Of("node-1", "/data/etcd", url, $"https://127.0.0.1:{peer}"),
             $"--listen-metrics-urls=http://127.0.0.1:{metrics}",
             "--cert-file=/pki/server.crt", "--key-file=/pki/server.key", "--client-cert-auth=true",
             "--trusted-ca-file=/pki/ca.crt", "--peer-cert-file=/pki/peer.crt", "--peer-key-file=/pki/peer.key",
@@ -62,10 +61,8 @@ public sealed class SmallImageTests
         var (client, peer) = (FreePorts.Take(), FreePorts.Take());
         var url = $"https://127.0.0.1:{client}";
         await using var server = await StartAsync(
-            image, url, "--data-dir=/data/etcd", "--auto-tls", "--peer-auto-tls", $"--listen-client-urls={url}",
-            $"--advertise-client-urls={url}", $"--listen-peer-urls=https://127.0.0.1:{peer}",
-            $"--initial-advertise-peer-urls=https://127.0.0.1:{peer}",
-            $"--initial-cluster=default=https://127.0.0.1:{peer}");
+            image, url, ["--data-dir=/data/etcd", "--auto-tls", "--peer-auto-tls",
+            .. StartFlags.Urls(url, $"https://127.0.0.1:{peer}"), $"--initial-cluster=default=https://127.0.0.1:{peer}"]);
         var address = $"127.0.0.1:{FreePorts.Take()}";
         string[] towardsMember = proxyCommand == "gateway"
             ? [$"--endpoints=127.0.0.1:{client}"]

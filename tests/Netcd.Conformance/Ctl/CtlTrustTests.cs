@@ -121,11 +121,9 @@ public sealed class CtlTrustTests : IAsyncLifetime, IDisposable
         var peer = $"http://127.0.0.1:{FreePorts.Take()}";
         return await EtcdServer.StartWithAsync(
             kind, url,
-            "--name=m1", $"--data-dir={_directory.File($"{kind}")}", $"--listen-client-urls={url}",
-            $"--advertise-client-urls={url}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-            $"--initial-cluster=m1={peer}", $"--cert-file={_certificates.CertFile("server")}",
+            [.. StartFlags.Of("m1", _directory.File($"{kind}"), url, peer), $"--cert-file={_certificates.CertFile("server")}",
             $"--key-file={_certificates.KeyFile("server")}", "--client-cert-auth=true",
-            $"--trusted-ca-file={_certificates.CaFile}");
+            $"--trusted-ca-file={_certificates.CaFile}"]);
     }
 
     private async Task IsTakenAsync(CtlTool tool, string[] command, string? authorities, string system) =>

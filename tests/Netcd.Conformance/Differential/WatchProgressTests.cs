@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Netcd.Base;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc.Client;
@@ -146,12 +145,7 @@ public sealed class WatchProgressTests
 
         public async Task WaitAsync(Func<bool> isThere)
         {
-            var clock = Stopwatch.StartNew();
-            while (!isThere())
-            {
-                Assert.True(clock.Elapsed < Limit, Summary());
-                await Task.Delay(20);
-            }
+            await Eventually.MatchesAsync(Summary, _ => isThere(), Limit);
         }
 
         /// <summary>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -51,7 +50,7 @@ public sealed class SmallDiskTests : IAsyncLifetime, IDisposable
 
         Assert.ThrowsAny<IOException>(() => disk.Fill());
         Assert.ThrowsAny<IOException>(() => Directory.CreateDirectory(disk.File("data/member")));
-        await EtcdCluster.UntilAsync("the image is still in use", () => Task.FromResult(Seen.Note(_beneath.FreeBytes) == BeneathBytes));
+        await Eventually.UntilAsync("the image is still in use", () => Task.FromResult(Seen.Note(_beneath.FreeBytes) == BeneathBytes));
     }
 
     [Fact]
@@ -70,7 +69,7 @@ public sealed class SmallDiskTests : IAsyncLifetime, IDisposable
     {
         await using var disk = await MountAsync("tmpfs");
         await File.WriteAllTextAsync($"/proc/{disk.HolderId}/fd/0", $"{2 * SizeBytes}\n");
-        await EtcdCluster.UntilAsync("the disk has not grown", () => Task.FromResult(Seen.Note(disk.FreeBytes) == 2 * SizeBytes));
+        await Eventually.UntilAsync("the disk has not grown", () => Task.FromResult(Seen.Note(disk.FreeBytes) == 2 * SizeBytes));
         disk.Fill();
         Assert.Equal(SizeBytes, disk.FreeBytes);
     }

@@ -36,7 +36,7 @@ public sealed class DoctorQuorumTests
         await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));
         first.Launch();
         using var web = new HttpClient();
-        await EtcdCluster.UntilAsync("no peer port", () => web.GetStringAsync(first.PeerUrl + "/members")
+        await Eventually.UntilAsync("no peer port", () => web.GetStringAsync(first.PeerUrl + "/members")
             .ContinueWith(page => page.IsCompletedSuccessfully && page.Result.Contains(first.ClientUrl, StringComparison.Ordinal), TaskScheduler.Default));
 
         var run = await DoctorRun.AtAsync($"{first.ClientUrl},{first.PeerUrl}");
@@ -55,7 +55,7 @@ public sealed class DoctorQuorumTests
 
         // The requests of the check go through the log.
         var run = DoctorRun.OfAsync(cluster, "--sample=8s");
-        await EtcdCluster.UntilAsync("no check", async () => (await cluster.Members[0].Client.StatusAsync()).RaftIndex > before + 2);
+        await Eventually.UntilAsync("no check", async () => (await cluster.Members[0].Client.StatusAsync()).RaftIndex > before + 2);
         await Task.WhenAll(cluster.Members.Skip(1).Select(member => member.KillAsync()));
 
         (await run).Names(2, "no-quorum", "m2 and m3 do not answer");

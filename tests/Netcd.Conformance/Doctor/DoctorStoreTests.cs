@@ -47,7 +47,7 @@ public sealed class DoctorStoreTests
             await client.PutAsync($"k{key}", value);
         }
 
-        await EtcdCluster.UntilAsync("not committed", async () => (await client.StatusAsync()).DbSize > 13_000_000);
+        await Eventually.UntilAsync("not committed", async () => (await client.StatusAsync()).DbSize > 13_000_000);
         (await DoctorRun.OfAsync(cluster)).Names(1, "quota", "of its quota", "The quota is 16 MB");
 
         await Assert.ThrowsAsync<GrpcException>(async () =>
@@ -67,11 +67,11 @@ public sealed class DoctorStoreTests
         await using var cluster = await DoctorRun.StartAsync(kind, 1, SmallQuota);
         var client = cluster.Members[0].Client;
         await WriteAsync(client, puts: 3000, bytes: 1000);
-        await EtcdCluster.UntilAsync("not committed", async () => (await client.StatusAsync()).DbSizeInUse > 4_000_000);
+        await Eventually.UntilAsync("not committed", async () => (await client.StatusAsync()).DbSizeInUse > 4_000_000);
         (await DoctorRun.OfAsync(cluster)).Names(1, "no-compaction", "never been compacted", "keeps 3,001 revisions");
 
         await client.CompactAsync(3001, physical: true);
-        await EtcdCluster.UntilAsync("no free pages", async () =>
+        await Eventually.UntilAsync("no free pages", async () =>
             await client.PutAsync("k", "v") is not null && (await client.StatusAsync()).DbSizeInUse < 1_000_000);
         (await DoctorRun.OfAsync(cluster)).Names(1, "fragmentation", "mostly free pages");
     }

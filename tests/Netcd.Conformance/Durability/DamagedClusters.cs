@@ -2,6 +2,7 @@ using System.Net;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Durability;
 
@@ -26,7 +27,7 @@ internal static class DamagedClusters
     public static async Task ForgetLogAsync(ManagedMember member)
     {
         var written = (await member.Client.StatusAsync()).RaftIndex;
-        await EtcdCluster.UntilAsync("no snapshot was saved", async () =>
+        await Eventually.UntilAsync("no snapshot was saved", async () =>
         {
             await member.Client.PutAsync("filler", "v");
             return Directory.GetFiles(member.DataDirectory + "/member/snap", "*.snap").Any(path => Convert.ToUInt64(path[^21..^5], 16) > written);

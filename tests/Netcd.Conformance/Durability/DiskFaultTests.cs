@@ -146,9 +146,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         var peer = $"http://127.0.0.1:{FreePorts.Take()}";
         return EtcdServer.LaunchUnder(
             wrapper,
-            ServerKind.Netcd, client, "--name=m1", $"--data-dir={directory.File("data")}",
-            $"--listen-client-urls={client}", $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}",
-            $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=m1={peer}");
+            ServerKind.Netcd, client, StartFlags.Of("m1", directory.File("data"), client, peer));
     }
 
     private static List<(int Begun, int Ended, string Text)> SyncsOf(string[] lines)

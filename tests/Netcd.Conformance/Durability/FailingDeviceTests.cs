@@ -24,7 +24,7 @@ public sealed class FailingDeviceTests
 
         // If the device fails during the zeroing ahead of the log, ext4 damages its own records of the file, and no
         // program can read it. The member reserves the next segment when the zeroing is done.
-        await EtcdCluster.UntilAsync("the next segment is not reserved", () => Task.FromResult(
+        await Eventually.UntilAsync("the next segment is not reserved", () => Task.FromResult(
             new DirectoryInfo($"{disk.Root}/data/member/wal").GetFiles("*.tmp").Any(file => file.Length >= 64_000_000)));
         await disk.FailFromAsync(Segment);
         Assert.NotEqual(0, (await cluster.Ctl().RunAsync("put", "refused", new string('v', 40_000))).ExitCode);

@@ -4,6 +4,7 @@ using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc;
 using Netcd.Grpc.Client;
+using Netcd.TestKit;
 using static Netcd.Conformance.Durability.DamagedClusters;
 
 namespace Netcd.Conformance.Durability;
@@ -223,7 +224,7 @@ public sealed partial class QuarantineTests
 
         // A member accepts a change only after it has been connected to its peers for five seconds.
         var environment = new Dictionary<string, string>(Etcdctl.PatientEnvironment, StringComparer.Ordinal) { ["ETCDCTL_ENDPOINTS"] = sound.ClientUrl };
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             "the removal fails", async () => (await ProcessRunner.RunAsync(Programs.NetcdCtl, removal, "", environment)).ExitCode == 0);
         await cluster.DropAsync(removed);
         replaced.InitialCluster = $"{sound.Name}={sound.PeerUrl},{replaced.Name}={replaced.PeerUrl}";
@@ -378,7 +379,7 @@ public sealed partial class QuarantineTests
             [.. arguments.Split(' '), "--yes"], // The answer to its question.
             "",
             new Dictionary<string, string>(Etcdctl.PatientEnvironment, StringComparer.Ordinal) { ["ETCDCTL_ENDPOINTS"] = other.ClientUrl });
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             "no member was added", async () => command.IsCompleted || (await other.Client.MembersAsync()).Members.Any(static one => one.Name == ""));
         Assert.False(command.IsCompleted, command.IsCompleted ? $"{await command}" : "");
         await (victim.IsRunning ? victim.Server.WaitForExitAsync() : Task.CompletedTask);

@@ -1,5 +1,6 @@
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Durability;
@@ -57,7 +58,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
     {
         // The first scrub may have passed the place before the damage.
         bool IsRepaired() => victim.Server.Log.AsSpan(logged).Contains(Repaired, StringComparison.Ordinal);
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             "neither a repair nor two scrubs", () => Task.FromResult(IsRepaired() || victim.Server.Log.AsSpan(logged).Count(Scrubbed) >= 2));
         await cluster.WaitHealthyAsync();
         cluster.ExpectFailures();

@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using Google.Protobuf;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Durability;
 
@@ -43,12 +43,7 @@ internal sealed class ResumingWatcher(params IReadOnlyList<Func<V3Client>> serve
     /// <summary>Waits until a revision has been received.</summary>
     public async Task WaitForAsync(long revision)
     {
-        var clock = Stopwatch.StartNew();
-        while (LastRevision < revision)
-        {
-            Assert.True(clock.Elapsed < WaitLimit, $"the watcher has received revision {LastRevision} of {revision}");
-            await Task.Delay(20);
-        }
+        await Eventually.MatchesAsync(() => LastRevision, last => last >= revision, WaitLimit, expected: $"revision {revision}");
     }
 
     /// <summary>Checks that every revision since 2 was received. Only for stores in which each has an event.</summary>

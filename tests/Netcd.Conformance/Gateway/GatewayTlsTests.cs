@@ -33,9 +33,7 @@ public sealed partial class GatewayTlsTests
         await using var server = await EtcdServer.StartWithAsync(
             kind, client,
             [
-                "--name=m1", $"--data-dir={directory.File("data")}", $"--listen-client-urls={client}",
-                $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}",
-                $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=m1={peer}", "--bcrypt-cost=4",
+                .. StartFlags.Of("m1", directory.File("data"), client, peer), "--bcrypt-cost=4",
                 .. certificates.MutualTlsFlags,
             ]);
         using var named = Client(client, version, certificates.ClientOptions("apiserver-etcd-client"));

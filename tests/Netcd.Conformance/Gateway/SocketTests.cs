@@ -91,13 +91,8 @@ public sealed partial class SocketTests
         }
 
         using var http = new HttpClient();
-        var clock = System.Diagnostics.Stopwatch.StartNew();
-        while (!(await http.GetStringAsync($"{server.ClientUrl}/metrics"))
-            .Contains("\netcd_debugging_mvcc_watcher_total 0", StringComparison.Ordinal))
-        {
-            Assert.True(clock.Elapsed < TimeSpan.FromMinutes(3), "watchers are left");
-            await Task.Delay(20);
-        }
+        await Eventually.UntilAsync("watchers are left", async () =>
+            (await http.GetStringAsync($"{server.ClientUrl}/metrics")).Contains("\netcd_debugging_mvcc_watcher_total 0", StringComparison.Ordinal), TimeSpan.FromMinutes(3));
     }
 
     private static async Task<string> TranscriptAsync(ServerKind kind)

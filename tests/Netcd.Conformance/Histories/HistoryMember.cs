@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Netcd.Client;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Histories;
 
@@ -96,9 +97,7 @@ internal sealed class HistoryMember(string name, ServerKind kind, int clientPort
         var peers = string.Join(',', PeerUrls);
         List<string> arguments =
         [
-            $"--name={Name}", $"--data-dir={Path.Combine(folder, Name)}", $"--listen-client-urls={ClientUrl}",
-            $"--advertise-client-urls={ClientUrl}", $"--listen-peer-urls={peers}",
-            $"--initial-advertise-peer-urls={peers}", $"--initial-cluster={InitialCluster}",
+            .. StartFlags.Of(Name, Path.Combine(folder, Name), ClientUrl, peers, InitialCluster),
             $"--initial-cluster-state={(JoinsExisting ? "existing" : "new")}", $"--initial-cluster-token={Token}",
             "--heartbeat-interval=100", "--election-timeout=600", "--strict-reconfig-check=false", "--logger=zap",
             "--bcrypt-cost=4", .. flags,

@@ -48,13 +48,7 @@ internal sealed class EtcdServer : IAsyncDisposable
     {
         var client = $"http://127.0.0.1:{clientPort}";
         var peer = $"http://127.0.0.1:{peerPort}";
-        string[] arguments =
-        [
-            "--name=m1", $"--data-dir={dataDirectory}", $"--listen-client-urls={client}",
-            $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-            $"--initial-cluster=m1={peer}", .. moreArguments,
-        ];
-        return StartWithAsync(kind, client, arguments);
+        return StartWithAsync(kind, client, [.. StartFlags.Of("m1", dataDirectory, client, peer), .. moreArguments]);
     }
 
     /// <summary>Starts a member with exactly these arguments and waits until it is ready.</summary>

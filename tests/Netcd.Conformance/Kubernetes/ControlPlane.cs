@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -106,18 +105,9 @@ internal sealed class ControlPlane : IAsyncDisposable
         return (await Kubectl.RunAsync("get", "--raw=/readyz")).ExitCode == 0;
     });
 
-    /// <summary>Waits until a condition is true, and fails after a time limit.</summary>
-    public static async Task UntilAsync(string problem, Func<Task<bool>> condition)
-    {
-        var clock = Stopwatch.StartNew();
-        for (var seen = Seen.Begin(); !await condition(); seen = Seen.Begin())
-        {
-            Assert.True(clock.Elapsed < ReadyLimit, $"{problem} after {clock.Elapsed}{seen}");
-
-            // Most conditions start a program, which takes the processor from what they wait for.
-            await Task.Delay(PollPause * Math.Min(2 + (2 * clock.Elapsed.TotalSeconds), 10));
-        }
-    }
+    /// <summary>Most conditions here start a program, which takes the processor from what they wait for. So the pauses grow.</summary>
+    public static Task UntilAsync(string problem, Func<Task<bool>> condition) =>
+        Eventually.UntilAsync(problem, condition, ReadyLimit, static waited => PollPause * Math.Min(2 + (2 * waited.TotalSeconds), 10));
 
     public async ValueTask DisposeAsync()
     {

@@ -36,7 +36,7 @@ public sealed class KeyLimitClusterTests
         await first.Server.WaitForLogAsync("line 2: the number of keys must be in plain digits", Patience);
         Assert.False(await TryPutAsync(first, "/a/more"));
         await File.WriteAllTextAsync(file, "/*/ 60\n");
-        await EtcdCluster.UntilAsync("the new limit is not in force", () => TryPutAsync(first, "/a/more"));
+        await Eventually.UntilAsync("the new limit is not in force", () => TryPutAsync(first, "/a/more"));
 
         cluster.ExpectFailures();
         await first.KillAsync();

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Text;
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -66,7 +65,7 @@ public sealed class OpenFileTests
         }
 
         // Defragmentation creates a new file.
-        await EtcdCluster.UntilAsync("the member has no file descriptor left", async () =>
+        await Eventually.UntilAsync("the member has no file descriptor left", async () =>
             (await new Etcdctl(server.ClientUrl).RunAsync("defrag", "--command-timeout=30s")).ExitCode == 0);
         Assert.False(server.HasExited);
         idle.ForEach(connection => connection.Dispose());
@@ -94,9 +93,7 @@ public sealed class OpenFileTests
             kind,
             client,
             [
-                "--name=m1", $"--data-dir={directory.File("data")}", $"--listen-client-urls={client}",
-                $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}",
-                $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=m1={peer}", .. moreArguments,
+                .. StartFlags.Of("m1", directory.File("data"), client, peer), .. moreArguments,
             ]);
     }
 }

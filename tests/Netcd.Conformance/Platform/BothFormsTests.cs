@@ -21,9 +21,7 @@ public sealed class BothFormsTests
         var peer = $"https://127.0.0.1:{FreePorts.Take()}";
         string[] arguments =
         [
-            "--name=m1", $"--data-dir={directory.File("data")}", $"--listen-client-urls={client}",
-            $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-            $"--initial-cluster=m1={peer}", .. pki.MutualTlsFlags,
+            .. StartFlags.Of("m1", directory.File("data"), client, peer), .. pki.MutualTlsFlags,
         ];
         var tls = pki.ClientOptions("apiserver-etcd-client");
         await using (var member = await EtcdServer.StartWithAsync(kind, client, arguments))

@@ -19,16 +19,10 @@ public sealed class ClosedStreamTests
             ["bash", "-c", $"exec \"$@\" {closed}", "bash"],
             ServerKind.Netcd,
             url,
-            "--name=m1",
-            $"--data-dir={directory.File("data")}",
-            $"--listen-client-urls={url}",
-            $"--advertise-client-urls={url}",
-            $"--listen-peer-urls=http://127.0.0.1:{peerPort}",
-            $"--initial-advertise-peer-urls=http://127.0.0.1:{peerPort}",
-            $"--initial-cluster=m1=http://127.0.0.1:{peerPort}"))
+            StartFlags.Of("m1", directory.File("data"), url, $"http://127.0.0.1:{peerPort}")))
         {
             using var client = new V3Client(url);
-            await EtcdCluster.UntilAsync("the member does not serve", async () =>
+            await Eventually.UntilAsync("the member does not serve", async () =>
             {
                 Assert.False(server.HasExited);
                 try

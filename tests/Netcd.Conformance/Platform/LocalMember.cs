@@ -1,4 +1,5 @@
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Platform;
 
@@ -14,8 +15,6 @@ internal static class LocalMember
         var client = $"http://127.0.0.1:{FreePorts.Take()}";
         var peer = $"http://127.0.0.1:{FreePorts.Take()}";
         return EtcdServer.LaunchUnder(
-            runner, kind, client, "--name=m1", $"--data-dir={dataDirectory}",
-            $"--listen-client-urls={client}", $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}",
-            $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=m1={peer}");
+            runner, kind, client, StartFlags.Of("m1", dataDirectory, client, peer));
     }
 }

@@ -35,10 +35,7 @@ public sealed class ThreadLimitTests
     {
         await using var member = LocalMember.LaunchUnder([.. User, $"--nproc={threads}"], data);
         var ended = member.WaitForExitAsync();
-        while (!ended.IsCompleted && !member.Log.Contains(Ready, StringComparison.Ordinal))
-        {
-            await Task.Delay(20);
-        }
+        await Eventually.TrueAsync(() => ended.IsCompleted || member.Log.Contains(Ready, StringComparison.Ordinal));
 
         if (!ended.IsCompleted)
         {

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Proxy;
 
@@ -38,12 +38,7 @@ internal static class GrpcProxy
     /// <summary>Repeats a check until it succeeds.</summary>
     public static async Task WaitAsync(Func<Task<bool>> isDone, string what)
     {
-        var clock = Stopwatch.StartNew();
-        while (!await isDone())
-        {
-            Assert.True(clock.Elapsed < Limit, what);
-            await Task.Delay(20);
-        }
+        await Eventually.UntilAsync(what, isDone, Limit);
     }
 
     /// <summary>Returns a value from the metrics page of the proxy or a member.</summary>

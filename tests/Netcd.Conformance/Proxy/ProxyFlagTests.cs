@@ -117,11 +117,9 @@ public sealed class ProxyFlagTests
         var port = FreePorts.Take();
         var peer = $"http://127.0.0.1:{FreePorts.Take()}";
         await using var server = await EtcdServer.StartWithAsync(
-            serverKind, $"https://127.0.0.1:{port}", "--name=m1", $"--data-dir={directory.File("data")}",
-            $"--listen-client-urls=https://127.0.0.1:{port}", $"--advertise-client-urls=https://127.0.0.1:{port}",
-            $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=m1={peer}",
+            serverKind, $"https://127.0.0.1:{port}", [.. StartFlags.Of("m1", directory.File("data"), $"https://127.0.0.1:{port}", peer),
             $"--cert-file={certificates.CertFile("server")}", $"--key-file={certificates.KeyFile("server")}",
-            "--client-cert-auth=true", $"--trusted-ca-file={certificates.CaFile}");
+            "--client-cert-auth=true", $"--trusted-ca-file={certificates.CaFile}"]);
         await using var proxy = await GrpcProxy.StartAsync(
             proxyKind, "https", $"https://127.0.0.1:{port}",
             [

@@ -227,7 +227,7 @@ public sealed class ReclaimTests
             }
         });
         Assert.Contains("database space exceeded", refusal.Message, StringComparison.Ordinal);
-        await EtcdCluster.UntilAsync("a member has not written its file", async () =>
+        await Eventually.UntilAsync("a member has not written its file", async () =>
             (await Task.WhenAll(cluster.Members.Select(static member => member.Client.StatusAsync())))
             .All(static status => status.DbSize > 7_600_000 && status.Errors.Count > 0));
     }

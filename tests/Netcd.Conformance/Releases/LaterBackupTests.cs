@@ -36,7 +36,7 @@ public sealed class LaterBackupTests : IDisposable
         var backup = cluster.PathOf("backup.db");
         await cluster.Members[0].Client.PutAsync("k", "v");
         await cluster.MoveLeaderAsync(cluster.Members[0]);
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             "not at 3.7", async () => (await cluster.Members[0].Client.StatusAsync()).StorageVersion == "3.7.0");
         await cluster.Ctl(cluster.Members[0]).OkAsync("snapshot", "save", backup);
         await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));

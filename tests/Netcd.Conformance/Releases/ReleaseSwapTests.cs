@@ -79,7 +79,7 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
     }
 
     // Members of etcd 3.5 report no storage version.
-    private static Task UntilVersionAsync(EtcdCluster cluster, string version) => EtcdCluster.UntilAsync(
+    private static Task UntilVersionAsync(EtcdCluster cluster, string version) => Eventually.UntilAsync(
         $"the storage version is not {version}",
         async () => (await Task.WhenAll(cluster.Members.Select(member => member.Client.StatusAsync())))
             .All(status => status.StorageVersion == version || (version, status.StorageVersion) is ("3.5.0", "")));

@@ -1,6 +1,6 @@
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Salvage;
 
@@ -157,7 +157,7 @@ public sealed class HiddenLossTests
         await member.RunAsync(async client =>
         {
             // etcd answers no entry until its new log is as long as the old one.
-            await EtcdCluster.UntilAsync(
+            await Eventually.UntilAsync(
                 "no write succeeds", async () => (await member.CtlAsync("del nothing --command-timeout=200ms")).ExitCode == 0);
 
             // In the new cluster, the client has its revision from the former one, and fails every time.

@@ -1,7 +1,7 @@
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc;
 using Netcd.Grpc.Client;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Salvage;
 
@@ -97,7 +97,7 @@ public sealed class RefusedWriteTests : IDisposable
             if (forgets)
             {
                 await client.CompactAsync(revision, physical: true);
-                await EtcdCluster.UntilAsync("the mark stays", () => Task.FromResult(!File.Exists(_member.Data + "/member/damage")));
+                await Eventually.UntilAsync("the mark stays", () => Task.FromResult(!File.Exists(_member.Data + "/member/damage")));
             }
 
             revision = 0;

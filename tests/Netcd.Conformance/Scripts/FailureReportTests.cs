@@ -24,7 +24,7 @@ public sealed class FailureReportTests
         await using var server = await EtcdServer.StartAsync(ServerKind.Netcd, directory.File("data"));
         using var client = new V3Client(server.ClientUrl);
 
-        var failure = await Assert.ThrowsAsync<Xunit.Sdk.FailException>(() => EtcdCluster.UntilAsync("no luck", async () =>
+        var failure = await Assert.ThrowsAsync<Xunit.Sdk.FailException>(() => Eventually.UntilAsync("no luck", async () =>
         {
             for (var i = 0; i < 20; i++)
             {

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Netcd.Client;
-using Netcd.Conformance.Cluster;
 using Netcd.TestKit;
 
 namespace Netcd.Conformance.Setup;
@@ -44,7 +43,7 @@ internal sealed class ClientLoad : IAsyncDisposable
     public Task WaitForWritesAsync(int count)
     {
         var goal = Acknowledged.Count + count;
-        return EtcdCluster.UntilAsync("too few writes were acknowledged", () => Task.FromResult(Seen.Note(Acknowledged.Count) >= goal));
+        return Eventually.UntilAsync("too few writes were acknowledged", () => Task.FromResult(Seen.Note(Acknowledged.Count) >= goal));
     }
 
     /// <summary>Lets the requests that are under way end.</summary>

@@ -145,7 +145,7 @@ internal sealed class FolderCluster(ServerKind kind) : IAsyncDisposable
     });
 
     /// <summary>Waits until real etcdctl finds each of the members healthy.</summary>
-    public Task WaitHealthyAsync(string names) => EtcdCluster.UntilAsync($"{names} are not healthy", async () =>
+    public Task WaitHealthyAsync(string names) => Eventually.UntilAsync($"{names} are not healthy", async () =>
         (await ProcessRunner.RunAsync("sh", AsAdmin(Programs.GoEtcdctl, ["endpoint", "health"], names))).ExitCode == 0);
 
     public async ValueTask DisposeAsync()

@@ -134,7 +134,7 @@ public sealed class GuidedChangeTests(ITestOutputHelper log)
             await first.WaitForAsync("Start c now");
             await using var client = cluster.NewClient("a");
             var before = await client.Maintenance.StatusAsync();
-            await Cluster.EtcdCluster.UntilAsync("no new entries", async () => (await client.Maintenance.StatusAsync()).RaftIndex > before.RaftIndex + 1);
+            await Eventually.UntilAsync("no new entries", async () => (await client.Maintenance.StatusAsync()).RaftIndex > before.RaftIndex + 1);
             Assert.Equal(before.Header.Revision, (await client.Maintenance.StatusAsync()).Header.Revision);
         }
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Netcd.Conformance.Backups;
-using Netcd.Conformance.Cluster;
 using Netcd.TestKit;
 
 namespace Netcd.Conformance.Setup;
@@ -19,7 +18,7 @@ internal sealed partial class GuidedCommand(string[] shellArguments) : IAsyncDis
     {
         try
         {
-            await EtcdCluster.UntilAsync("no such output", () => Task.FromResult(Seen.Note(Text).Contains(text, StringComparison.Ordinal) || _process.HasExited));
+            await Eventually.UntilAsync("no such output", () => Task.FromResult(Seen.Note(Text).Contains(text, StringComparison.Ordinal) || _process.HasExited));
             _ = _process.HasExited ? await _process.WaitForExitAsync() : 0;
         }
         finally

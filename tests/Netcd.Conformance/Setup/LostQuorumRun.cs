@@ -99,7 +99,7 @@ internal sealed partial class LostQuorumRun(FolderCluster cluster, int size, boo
         Assert.Equal(term, (await client.Maintenance.StatusAsync()).RaftTerm);
         for (var added = 0; added < size - 1; added++)
         {
-            await Cluster.EtcdCluster.UntilAsync($"nothing to start:\n{recover}", () => Task.FromResult(Asked().Count(Seen.Note(recover.Text)) > added));
+            await Eventually.UntilAsync($"nothing to start:\n{recover}", () => Task.FromResult(Asked().Count(Seen.Note(recover.Text)) > added));
             await cluster.StartWhenAskedAsync(recover, Asked().Matches(recover.Text)[added].Groups[1].Value[0]);
         }
 

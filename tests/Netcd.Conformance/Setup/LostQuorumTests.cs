@@ -175,7 +175,7 @@ public sealed class LostQuorumTests(ITestOutputHelper log)
         AssertRefused("is recovered already, at", await RecoverAsync(second, $"--lost={first.Name}"));
         await first.KillAsync();
         second.Launch();
-        await EtcdCluster.UntilAsync("the log is not locked", async () =>
+        await Eventually.UntilAsync("the log is not locked", async () =>
             (await RecoverAsync(cluster.Members[2], $"--wal-dir={second.DataDirectory}/member/wal", "--yes=false")).Error.Contains("wal is in use", StringComparison.Ordinal));
 
         static Task<ProcessResult> RecoverAsync(ManagedMember member, params string[] flags) =>

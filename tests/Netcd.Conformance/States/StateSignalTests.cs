@@ -7,6 +7,7 @@ using System.Text.RegularExpressions;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Durability;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.States;
 
@@ -30,7 +31,7 @@ public sealed partial class StateSignalTests
         string[] files = [.. cluster.ClientFlags.SelectMany(static flag => flag.Split('=', 2))];
 
         JsonNode? report = null;
-        await EtcdCluster.UntilAsync("a peer has no error", async () =>
+        await Eventually.UntilAsync("a peer has no error", async () =>
         {
             report = JsonNode.Parse((await ProcessRunner.RunAsync("curl", [.. curl, .. files])).Success)!;
             return report["peers"]!.AsArray().Count(static peer => peer!["lastError"] is not null) == 2;
@@ -180,7 +181,7 @@ public sealed partial class StateSignalTests
         Assert.Contains("is in quarantine", doctor.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("not the client port", doctor.Output, StringComparison.Ordinal);
         Assert.Contains("unhealthy cluster", (await cluster.Ctl(asked).RunAsync("member", "remove", ids[1])).Error, StringComparison.Ordinal);
-        await EtcdCluster.UntilAsync("it cannot be removed", async () => (await cluster.Ctl(asked).RunAsync("member", "remove", ids[2])).ExitCode == 0);
+        await Eventually.UntilAsync("it cannot be removed", async () => (await cluster.Ctl(asked).RunAsync("member", "remove", ids[2])).ExitCode == 0);
 
         Assert.Equal(0, await victim.Server.WaitForExitAsync());
         Assert.Equal(2, (await sound.Client.MembersAsync()).Members.Count);
@@ -210,11 +211,11 @@ public sealed partial class StateSignalTests
         var asked = cluster.Members[0];
         var header = (await cluster.Members[2].Client.StatusAsync()).Header;
         await cluster.MoveLeaderAsync(asked);
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             "the removal is refused", async () => (await cluster.Ctl(asked).RunAsync("member", "remove", $"{header.MemberId:x}")).ExitCode == 0);
 
         var series = $"etcd_network_active_peers{{Local=\"{(await asked.Client.StatusAsync()).Header.MemberId:x}\",Remote=\"{header.MemberId:x}\"}} 0\n";
-        await EtcdCluster.UntilAsync("it stays active", async () =>
+        await Eventually.UntilAsync("it stays active", async () =>
             (await Onlooker.GetAsync($"{asked.ClientUrl}/metrics", read: static (_, text) => text)).Contains(series, StringComparison.Ordinal));
     }
 
@@ -225,7 +226,7 @@ public sealed partial class StateSignalTests
         var removed = cluster.Members[2];
         var id = (await removed.Client.StatusAsync()).Header.MemberId;
         await removed.StopAsync();
-        await EtcdCluster.UntilAsync("the removal is refused", async () => (await cluster.Ctl().RunAsync("member", "remove", $"{id:x}")).ExitCode == 0);
+        await Eventually.UntilAsync("the removal is refused", async () => (await cluster.Ctl().RunAsync("member", "remove", $"{id:x}")).ExitCode == 0);
 
         removed.Launch();
 

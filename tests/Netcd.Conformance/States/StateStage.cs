@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Durability;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.States;
 
@@ -90,7 +91,7 @@ internal sealed class StateStage : IAsyncDisposable
             case "opening":
                 await Lock().StandardOutput.ReadLineAsync();
                 await LaunchAsync(Member.Kind == ServerKind.Go ? "starting an etcd server" : "serving peer traffic");
-                await EtcdCluster.UntilAsync("the client port stays closed", () => Onlooker.ConnectsAsync(Member.ClientUrl));
+                await Eventually.UntilAsync("the client port stays closed", () => Onlooker.ConnectsAsync(Member.ClientUrl));
                 break;
             case "abstaining":
                 await File.WriteAllBytesAsync($"{Member.DataDirectory}/member/lost-entries", []);
@@ -98,7 +99,7 @@ internal sealed class StateStage : IAsyncDisposable
             case "joining":
                 await Task.WhenAll(Others.Select(static other => other.KillAsync()));
                 await LaunchAsync("now serving peer/client/metrics");
-                await EtcdCluster.UntilAsync("the metrics port stays closed", () => Onlooker.ConnectsAsync(MetricsUrl));
+                await Eventually.UntilAsync("the metrics port stays closed", () => Onlooker.ConnectsAsync(MetricsUrl));
                 break;
             case "serving-with-damage":
                 await new DamagedFile(Member.DataDirectory).ReplaceAsync(Right, Wrong);
@@ -137,29 +138,29 @@ internal sealed class StateStage : IAsyncDisposable
         {
             case "leaderless":
                 await Task.WhenAll(Others.Select(static other => other.KillAsync()));
-                await EtcdCluster.UntilAsync("it keeps its leader", async () => (await Member.Client.StatusAsync()).Leader == 0);
+                await Eventually.UntilAsync("it keeps its leader", async () => (await Member.Client.StatusAsync()).Leader == 0);
                 break;
             case "entering-quarantine":
                 await _cluster.MoveLeaderAsync(Member);
                 await new DamagedFile(Member.DataDirectory).ReplaceAsync(Right, Wrong);
                 await Task.WhenAll(Others.Select(static other => other.SignalAsync("STOP")));
                 await ReadDamageAsync();
-                await EtcdCluster.UntilAsync("the client port stays open", async () => !await Onlooker.ConnectsAsync(Member.ClientUrl));
+                await Eventually.UntilAsync("the client port stays open", async () => !await Onlooker.ConnectsAsync(Member.ClientUrl));
                 break;
             case "reopening":
                 // It gets the lock when the member closes its database.
                 await new DamagedFile(Member.DataDirectory).ReplaceAsync(Right, Wrong);
                 var locker = Lock();
-                await EtcdCluster.UntilAsync("nobody waits for the lock", async () =>
+                await Eventually.UntilAsync("nobody waits for the lock", async () =>
                     (await File.ReadAllLinesAsync("/proc/locks")).Any(line => line.Contains($" WRITE {locker.Id} ", StringComparison.Ordinal)));
                 await ReadDamageAsync();
                 await locker.StandardOutput.ReadLineAsync().WaitAsync(Limit);
-                await EtcdCluster.UntilAsync("it does not start again", () => Task.FromResult(Member.Server.Log.Split("serving metrics").Length > 2));
+                await Eventually.UntilAsync("it does not start again", () => Task.FromResult(Member.Server.Log.Split("serving metrics").Length > 2));
                 break;
             case "removed":
                 var id = (await Member.Client.StatusAsync()).Header.MemberId;
                 await _cluster.MoveLeaderAsync(Others.First());
-                await EtcdCluster.UntilAsync("the removal is refused", async () =>
+                await Eventually.UntilAsync("the removal is refused", async () =>
                     (await _cluster.Ctl(Others.First()).RunAsync("member", "remove", $"{id:x}")).ExitCode == 0 || !Member.IsRunning);
                 break;
             case "stopping":
@@ -169,7 +170,7 @@ internal sealed class StateStage : IAsyncDisposable
                 await _openCall.SendAsync("POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n"u8.ToArray());
                 await _openCall.ReceiveAsync(new byte[100]).WaitAsync(Limit);
                 await Member.SignalAsync("TERM");
-                await EtcdCluster.UntilAsync("the client port stays open", async () => !await Onlooker.ConnectsAsync(Member.ClientUrl));
+                await Eventually.UntilAsync("the client port stays open", async () => !await Onlooker.ConnectsAsync(Member.ClientUrl));
                 break;
             case "stopped":
                 await Member.StopAsync();

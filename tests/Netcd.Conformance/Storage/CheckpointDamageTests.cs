@@ -1,5 +1,4 @@
 using System.Text;
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.TestKit;
 
@@ -26,7 +25,7 @@ public sealed class CheckpointDamageTests
         var text = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(path));
         await File.WriteAllBytesAsync(path, Encoding.Latin1.GetBytes(text.Replace("*\u0003pie", "*\u0070pie", StringComparison.Ordinal)));
         await using var second = await EtcdServer.StartAsync(ServerKind.Netcd, data, Always);
-        await EtcdCluster.UntilAsync("the damage is not noted", async () =>
+        await Eventually.UntilAsync("the damage is not noted", async () =>
         {
             // On a busy machine, the time may end before the request is sent.
             await ProcessRunner.RunAsync(

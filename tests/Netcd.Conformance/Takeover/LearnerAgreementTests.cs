@@ -33,7 +33,7 @@ public sealed partial class LearnerAgreementTests
         // learners.
         await MemberSteps.PromoteAsync(leader == ServerKind.Go ? netcd : go, learner);
         await netcd.Client.PutAsync("k", "v");
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             "the members count different voters",
             () => Task.FromResult(cluster.Members.Select(member => Seen.Note(ConfigurationOf(member))).Distinct().Count() == 1));
         await MemberSteps.AssertListedAsync(cluster, another);
@@ -52,7 +52,7 @@ public sealed partial class LearnerAgreementTests
         var update = JsonSerializer.SerializeToUtf8Bytes(new { id, peerURLs = new[] { promoted.PeerUrl }, isLearner = true });
 
         using var http = new HttpClient();
-        await EtcdCluster.UntilAsync("etcd does not apply the update", async () =>
+        await Eventually.UntilAsync("etcd does not apply the update", async () =>
         {
             using var request = RaftBytes.Request(go.PeerUrl, to.ClusterId, from, RaftBytes.UpdateProposal(to.MemberId, from, id, update));
             using var answer = (await http.SendAsync(request)).EnsureSuccessStatusCode();
@@ -60,7 +60,7 @@ public sealed partial class LearnerAgreementTests
         });
 
         // While a member takes itself for a learner, it refuses to list the members.
-        await EtcdCluster.UntilAsync("the voter takes itself for a learner", async () => !(await promoted.Client.StatusAsync()).IsLearner, TimeSpan.FromMinutes(1));
+        await Eventually.UntilAsync("the voter takes itself for a learner", async () => !(await promoted.Client.StatusAsync()).IsLearner, TimeSpan.FromMinutes(1));
         await MemberSteps.AssertListedAsync(cluster);
     }
 

@@ -2,6 +2,7 @@ using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Grpc.Client;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Takeover;
 
@@ -52,7 +53,7 @@ internal static class MemberSteps
     public static async Task PromoteAsync(ManagedMember through, ManagedMember learner)
     {
         var request = new MemberPromoteRequest { ID = await IdOfAsync(through, learner) };
-        await EtcdCluster.UntilAsync("the learner does not catch up", async () =>
+        await Eventually.UntilAsync("the learner does not catch up", async () =>
         {
             try
             {
@@ -68,7 +69,7 @@ internal static class MemberSteps
         });
 
         // The answer comes from another member. Until this one has applied the change too, it refuses most requests.
-        await EtcdCluster.UntilAsync("the voter takes itself for a learner", async () => !(await learner.Client.StatusAsync()).IsLearner);
+        await Eventually.UntilAsync("the voter takes itself for a learner", async () => !(await learner.Client.StatusAsync()).IsLearner);
     }
 
     /// <summary>Changes the peer URL of a member in the cluster. The member uses it after its next start.</summary>
@@ -110,7 +111,7 @@ internal static class MemberSteps
             $"{member.Name} {member.PeerUrl} {member.ClientUrl}{(learners.Contains(member) ? " learner" : "")}"));
         foreach (var member in cluster.Running.Except(learners).ToList())
         {
-            await EtcdCluster.UntilAsync(
+            await Eventually.UntilAsync(
                 $"{member} lists other members than\n{expected}", async () => await ListAsync(member) == expected);
         }
     }

@@ -3,6 +3,7 @@ using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Takeover;
 
@@ -35,7 +36,7 @@ public sealed class TransactionAgreementTests
         await AskAsync(go, isAllowed: true);
         swapped.Kind = ServerKind.Netcd;
         await swapped.StartAsync();
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             "there is no warning", () => Task.FromResult(swapped.Server.Log.Contains(Warning, StringComparison.Ordinal)));
     }
 

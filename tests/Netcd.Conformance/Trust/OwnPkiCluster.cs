@@ -60,7 +60,7 @@ internal sealed class OwnPkiCluster : IAsyncDisposable
         (await RunCtlAsync(program, [member], arguments)).Success;
 
     /// <summary>Transfers the leadership, and waits until all members know the new leader.</summary>
-    public Task MoveLeaderAsync(ManagedMember target) => EtcdCluster.UntilAsync($"{target} does not lead", async () =>
+    public Task MoveLeaderAsync(ManagedMember target) => Eventually.UntilAsync($"{target} does not lead", async () =>
     {
         var status = (await RunCtlAsync(Programs.GoEtcdctl, Members, ["endpoint", "status", "-w", "json"])).Success;
         using var document = System.Text.Json.JsonDocument.Parse(status);

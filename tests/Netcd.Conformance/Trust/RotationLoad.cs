@@ -35,7 +35,7 @@ internal sealed class RotationLoad : IAsyncDisposable
     public async Task AssertGoesOnAsync()
     {
         var target = Rounds + 3;
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             $"{_member} does not answer", () => Task.FromResult(Seen.Note(Rounds) >= target || _running.IsCompleted));
         if (_running.IsCompleted)
         {

@@ -78,12 +78,8 @@ public sealed class FlagEffectTests
             $"--advertise-client-urls={url}", $"--listen-peer-urls=http://127.0.0.1:{FreePorts.Take()}",
             $"--log-outputs={log}", "--enable-log-rotation", "--log-format=console", "--log-level=debug",
             """--log-rotation-config-json={"maxsize": 1}""");
-        var clock = Stopwatch.StartNew();
-        while (!File.Exists(log) || !(await File.ReadAllTextAsync(log)).Contains("serving client traffic", StringComparison.Ordinal))
-        {
-            Assert.True(clock.Elapsed < Patience, "nothing is logged");
-            await Task.Delay(50);
-        }
+        await Eventually.UntilAsync("nothing is logged", async () =>
+            File.Exists(log) && (await File.ReadAllTextAsync(log)).Contains("serving client traffic", StringComparison.Ordinal), Patience);
 
         Assert.Equal("", server.Log);
         Assert.Matches(@"^\d{4}-\d\d-\d\dT[0-9:.]+(?:Z|[+-]\d\d:?\d\d)\tinfo\t", await File.ReadAllTextAsync(log));
@@ -93,6 +89,7 @@ public sealed class FlagEffectTests
         using var client = new V3Client(url);
         var range = new RangeRequest { Key = ByteString.CopyFrom(new byte[7000]) };
         string[] old;
+        var clock = Stopwatch.StartNew();
         while ((old = Directory.GetFiles(directory.Path, "etcd-*.log")).Length == 0)
         {
             Assert.True(clock.Elapsed < Patience, "the log is not rotated");
@@ -291,10 +288,9 @@ public sealed class FlagEffectTests
         var url = $"https://127.0.0.1:{FreePorts.Take()}";
         var peer = $"https://127.0.0.1:{FreePorts.Take()}";
         await using var server = await EtcdServer.StartWithAsync(
-            ServerKind.Netcd, url, $"--data-dir={directory.File("data")}", $"--listen-client-urls={url}",
-            $"--advertise-client-urls={url}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
+            ServerKind.Netcd, url, [$"--data-dir={directory.File("data")}", .. StartFlags.Urls(url, peer),
             $"--initial-cluster=default={peer}", "--auto-tls", "--peer-auto-tls", "--self-signed-cert-validity=2",
-            "--cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "--tls-max-version=TLS1.2");
+            "--cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "--tls-max-version=TLS1.2"]);
         var answer = await new Etcdctl(url, "--insecure-skip-tls-verify", "--insecure-transport=false")
             .RunAsync("endpoint", "health");
         Assert.Equal(0, answer.ExitCode);
@@ -312,9 +308,8 @@ public sealed class FlagEffectTests
         await using var server = await EtcdServer.StartWithAsync(
             ServerKind.Netcd, url,
             [
-                $"--data-dir={directory.File("data")}", $"--listen-client-urls={url}", $"--advertise-client-urls={url}",
-                $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-                $"--initial-cluster=default={peer}", .. pki.MutualTlsFlags, "--tls-min-version=TLS1.2",
+                $"--data-dir={directory.File("data")}", .. StartFlags.Urls(url, peer), $"--initial-cluster=default={peer}",
+                .. pki.MutualTlsFlags, "--tls-min-version=TLS1.2",
                 $"--client-cert-file={pki.CertFile(Client)}", $"--client-key-file={pki.KeyFile(Client)}",
                 $"--peer-client-cert-file={pki.CertFile("peer")}", $"--peer-client-key-file={pki.KeyFile("peer")}",
             ]);

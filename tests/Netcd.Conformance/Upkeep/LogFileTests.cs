@@ -81,9 +81,7 @@ public sealed class LogFileTests
             ServerKind.Netcd,
             client,
             [
-                $"--data-dir={directory.File("data")}", $"--log-outputs={log}", $"--listen-client-urls={client}",
-                $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}",
-                $"--initial-advertise-peer-urls={peer}", .. arguments,
+                $"--data-dir={directory.File("data")}", $"--log-outputs={log}", .. StartFlags.Urls(client, peer), .. arguments,
             ]);
         Assert.Equal(1, await server.WaitForExitAsync());
         var shown = server.Log.TrimEnd('\n').Split('\n');

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using Netcd.Conformance.Infrastructure;
@@ -114,12 +113,7 @@ public sealed class LogLineTests
         await using var server = EtcdServer.Launch(kind, url, Arguments(url, directory.File("data"), "--log-level=warn"));
         using (var http = new HttpClient())
         {
-            var clock = Stopwatch.StartNew();
-            while (!await IsHealthyAsync(http, url))
-            {
-                Assert.True(clock.Elapsed < Patience, server.Log);
-                await Task.Delay(20);
-            }
+            await Eventually.UntilAsync("the member is not healthy", () => IsHealthyAsync(http, url), Patience);
         }
 
         await server.StopAsync();
@@ -171,8 +165,7 @@ public sealed class LogLineTests
         var peer = $"http://127.0.0.1:{FreePorts.Take()}";
         return
         [
-            "--name=m1", $"--data-dir={data}", $"--listen-client-urls={url}", $"--advertise-client-urls={url}",
-            $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=m1={peer}", .. more,
+            .. StartFlags.Of("m1", data, url, peer), .. more,
         ];
     }
 

@@ -1,5 +1,6 @@
 using Netcd.Client;
 using Netcd.Conformance.Cluster;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.ClientLibrary.BadDay;
 
@@ -23,7 +24,7 @@ internal sealed record FaultScene(EtcdCluster Cluster, ManagedMember Victim)
     public static async Task UntilSteadyAsync(Func<Task> call)
     {
         var streak = 0;
-        await EtcdCluster.UntilAsync("calls keep failing", async () =>
+        await Eventually.UntilAsync("calls keep failing", async () =>
         {
             try
             {

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Netcd.Client;
-using Netcd.Conformance.Cluster;
 using Netcd.Extensions.Hosting;
 using Netcd.TestKit;
 
@@ -52,7 +51,7 @@ internal sealed class LeaderUser(FaultScene scene) : IPackageUser
     private static EtcdClient ClientOf(IHost host) => host.Services.GetRequiredService<EtcdClient>();
 
     private static Task UntilAsync(string problem, Func<bool> isTrue) =>
-        EtcdCluster.UntilAsync(problem, () => Task.FromResult(isTrue()));
+        Eventually.UntilAsync(problem, () => Task.FromResult(isTrue()));
 
     internal sealed class Leading
     {

@@ -1,5 +1,4 @@
 using Netcd.Client;
-using Netcd.Conformance.Cluster;
 using Netcd.TestKit;
 
 namespace Netcd.Conformance.ClientLibrary.BadDay;
@@ -43,7 +42,7 @@ internal sealed class LockUser(FaultScene scene) : IPackageUser
     }
 
     private static Task UntilAsync(string problem, Func<bool> isTrue) =>
-        EtcdCluster.UntilAsync(problem, () => Task.FromResult(isTrue()));
+        Eventually.UntilAsync(problem, () => Task.FromResult(isTrue()));
 
     private async Task TakeTurnsAsync(int number)
     {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Netcd.Aspire.Client;
 using Netcd.Client;
-using Netcd.Conformance.Cluster;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.ClientLibrary.BadDay;
 
@@ -34,7 +34,7 @@ internal sealed class ServiceUser : IPackageUser
 
     public ValueTask DisposeAsync() => ((IAsyncDisposable)_host).DisposeAsync();
 
-    private Task UntilHealthAsync(HealthStatus status) => EtcdCluster.UntilAsync(
+    private Task UntilHealthAsync(HealthStatus status) => Eventually.UntilAsync(
         $"the health is not {status}",
         async () => (await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status == status);
 }

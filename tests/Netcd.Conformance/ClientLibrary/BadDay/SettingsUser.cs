@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Configuration;
 using Netcd.Client;
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Proxy;
 using Netcd.Extensions.Configuration;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.ClientLibrary.BadDay;
 
@@ -21,7 +21,7 @@ internal sealed class SettingsUser(FaultScene scene) : IPackageUser
     public async Task StartAsync()
     {
         await WriteAsync();
-        await EtcdCluster.UntilAsync("no program watches at the member", async () =>
+        await Eventually.UntilAsync("no program watches at the member", async () =>
         {
             _programs.Add((ConfigurationRoot)new ConfigurationBuilder().AddEtcd("shop/", scene.ConnectionString).Build());
             await Task.Delay(100);
@@ -32,7 +32,7 @@ internal sealed class SettingsUser(FaultScene scene) : IPackageUser
     public async Task GoesOnAsync()
     {
         await WriteAsync();
-        await EtcdCluster.UntilAsync("a program misses the change", () => Task.FromResult(HaveAll()));
+        await Eventually.UntilAsync("a program misses the change", () => Task.FromResult(HaveAll()));
     }
 
     public async Task StopsAsync()
@@ -54,7 +54,7 @@ internal sealed class SettingsUser(FaultScene scene) : IPackageUser
     private Task WriteAsync()
     {
         var value = $"{++_value}";
-        return EtcdCluster.UntilAsync(
+        return Eventually.UntilAsync(
             "the setting cannot be written",
             async () => await Record.ExceptionAsync(() => _writer.Kv.PutAsync("shop/Port", value)) is null);
     }

@@ -64,6 +64,6 @@ public sealed class KillsDuringSyncsTests(ITestOutputHelper output)
     private static Task AwaitWritesAsync(HistoryRecorder recorder)
     {
         var goal = recorder.Writes + WritesBetweenKills;
-        return EtcdCluster.UntilAsync("the clients cannot write", () => Task.FromResult(recorder.Writes >= goal));
+        return Eventually.UntilAsync("the clients cannot write", () => Task.FromResult(recorder.Writes >= goal));
     }
 }

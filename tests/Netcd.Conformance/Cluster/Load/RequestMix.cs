@@ -32,7 +32,7 @@ internal sealed class RequestMix(EtcdCluster cluster, int workers, int seed)
         var work = Enumerable.Range(0, workers).Select(worker => Task.Run(() => WorkAsync(worker))).ToList();
         try
         {
-            await EtcdCluster.UntilAsync(
+            await Eventually.UntilAsync(
                 $"{count} requests are not answered", () => Task.FromResult(Seen.Note(_answered) >= count || work.Any(IsOver)),
                 TimeSpan.FromMinutes(10));
             await disturbance;

@@ -72,7 +72,7 @@ internal sealed class WriteLoad(EtcdCluster cluster, int writersPerMember, TimeS
     {
         var from = Now;
         AcknowledgedWrite? first = null;
-        await EtcdCluster.UntilAsync("no write was acknowledged", () =>
+        await Eventually.UntilAsync("no write was acknowledged", () =>
         {
             first = Acknowledged.FirstOrDefault(write => write.Began >= from);
             Seen.Note(Failed.LastOrDefault());

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Netcd.Conformance.Cluster.Linearizability;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Cluster.Partitions;
@@ -123,7 +124,7 @@ public sealed class PartitionTests(ITestOutputHelper output)
             // As expected, the member rejects the read, because it cannot know the current state.
         }
 
-        await EtcdCluster.UntilAsync(
+        await Eventually.UntilAsync(
             "the isolated leader has not stepped down", async () => (await old.Client.StatusAsync()).Leader == 0,
             StepDownLimit);
     }
@@ -137,7 +138,7 @@ public sealed class PartitionTests(ITestOutputHelper output)
     }
 
     private static Task AssertMajorityGoesOnAsync(EtcdCluster cluster, int number) =>
-        EtcdCluster.UntilAsync("the majority does not write", async () =>
+        Eventually.UntilAsync("the majority does not write", async () =>
         {
             using var client = cluster.Members[number - 1].NewClient(ElectionTimeout);
             try

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 using Xunit.Abstractions;
 
 namespace Netcd.Conformance.Cluster.PeerPort;
@@ -80,7 +81,7 @@ public sealed partial class PeerPortTests(ITestOutputHelper output)
         var memory = new MemorySampler(cluster.Members[0].Server.ProcessId);
         await using (var peer = new BadPeer(victim.PeerUrl, ids.Cluster, WrongRequests.BadStreams(kind)))
         {
-            await EtcdCluster.UntilAsync(
+            await Eventually.UntilAsync(
                 $"the bad streams were not read: {peer.Progress}",
                 () => Task.FromResult(peer.HasServedAll(2 * BadStreamsServed)));
             await cluster.Members[0].Client.PutAsync("beside", "bad streams");
@@ -187,7 +188,7 @@ public sealed partial class PeerPortTests(ITestOutputHelper output)
     {
         var ctl = cluster.Ctl(cluster.Members[0]);
         string added = "";
-        await EtcdCluster.UntilAsync("no member can be added", async () =>
+        await Eventually.UntilAsync("no member can be added", async () =>
         {
             var result = await ctl.RunAsync("member", "add", "gone", "--learner", "--peer-urls=http://127.0.0.1:1");
             added = result.Output;

@@ -4,7 +4,6 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Infrastructure;
 using Netcd.Conformance.Kubernetes;
 using Netcd.TestKit;
@@ -63,7 +62,7 @@ internal sealed class ApiServerClient : ISceneClient
         var client = new ApiServerClient(route, address);
         try
         {
-            await EtcdCluster.UntilAsync("kube-apiserver is not ready", client.IsReadyAsync);
+            await Eventually.UntilAsync("kube-apiserver is not ready", client.IsReadyAsync);
             return client;
         }
         catch

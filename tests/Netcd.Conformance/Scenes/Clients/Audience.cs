@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Netcd.Conformance.Cluster;
 using Netcd.Conformance.Proxy;
 using Netcd.Conformance.Scenes.Staging;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Scenes.Clients;
 
@@ -42,7 +42,7 @@ internal sealed class Audience(Stage stage, Stopwatch clock) : IAsyncDisposable
 
         var start = await revision();
         await Task.WhenAll(_sessions.Select(session => session.StartAsync(start)));
-        await EtcdCluster.UntilAsync("a client has seen no event", () => Task.FromResult(_sessions.TrueForAll(static session => session.HasSeenAnEvent)));
+        await Eventually.UntilAsync("a client has seen no event", () => Task.FromResult(_sessions.TrueForAll(static session => session.HasSeenAnEvent)));
     }
 
     public async ValueTask DisposeAsync()

@@ -1,4 +1,4 @@
-using Netcd.Conformance.Infrastructure;
+using Netcd.TestKit;
 
 namespace Netcd.Conformance.Scenes.Clients;
 

@@ -63,7 +63,7 @@ internal sealed class LoadBalancer : IAsyncDisposable
         var balancer = new LoadBalancer(Process.Start(start)!, port, certificates); // Null only with UseShellExecute.
         try
         {
-            await EtcdCluster.UntilAsync("haproxy does not listen", () => ListensAsync(port), ReadyLimit);
+            await Eventually.UntilAsync("haproxy does not listen", () => ListensAsync(port), ReadyLimit);
             return balancer;
         }
         catch (XunitException problem)

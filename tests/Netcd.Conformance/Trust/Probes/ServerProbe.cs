@@ -33,9 +33,7 @@ internal sealed class ServerProbe : IAsyncDisposable
         var (client, peer) = (UrlOf(TrustQuestion.ClientPort), UrlOf(TrustQuestion.PeerPort));
         List<string> flags =
         [
-            "--name=m1", $"--data-dir={batch.PathOf($"{kind}.etcd")}", $"--listen-client-urls={client}",
-            $"--advertise-client-urls={client}", $"--listen-peer-urls={peer}", $"--initial-advertise-peer-urls={peer}",
-            $"--initial-cluster=m1={peer}", $"--listen-metrics-urls={UrlOf(TrustQuestion.MetricsPort)}",
+            .. StartFlags.Of("m1", batch.PathOf($"{kind}.etcd"), client, peer), $"--listen-metrics-urls={UrlOf(TrustQuestion.MetricsPort)}",
             "--unsafe-no-fsync", "--heartbeat-interval=20", "--election-timeout=100", "--enable-grpc-gateway=false",
             .. new[] { "--", "--peer-" }.SelectMany(prefix => new[]
             {

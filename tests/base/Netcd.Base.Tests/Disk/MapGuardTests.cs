@@ -60,11 +60,7 @@ public sealed class MapGuardTests
 
         isBad = true;
 
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (guard.FindBad(0, 1, 1 << 20) < 0)
-        {
-            await Task.Delay(1, limit.Token);
-        }
+        await Eventually.TrueAsync(() => guard.FindBad(0, 1, 1 << 20) >= 0);
 
         Assert.Equal(0, guard.FindBad(0, 1, 1 << 20));
     }

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Netcd.TestKit;
 
 namespace Netcd.Client.Tests;
 
@@ -50,11 +51,7 @@ internal sealed class FakeMember : IDisposable
     /// <summary>Waits until a condition holds for the member.</summary>
     public async Task UntilAsync(Func<FakeMember, bool> isTrue)
     {
-        using var limit = new CancellationTokenSource(Limit);
-        while (!isTrue(this))
-        {
-            await Task.Delay(1, limit.Token);
-        }
+        await Eventually.TrueAsync(() => isTrue(this));
     }
 
     public void Dispose() => _listener.Dispose();

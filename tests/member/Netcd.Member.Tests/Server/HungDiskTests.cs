@@ -1,5 +1,5 @@
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
+using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests;
@@ -51,9 +51,6 @@ public sealed class HungDiskTests
 
     private static async Task WaitForHangingCallAsync(SimDisk disk)
     {
-        while (disk.HangingCalls == 0)
-        {
-            await Task.Delay(1);
-        }
+        await Eventually.TrueAsync(() => disk.HangingCalls > 0);
     }
 }

@@ -4,7 +4,6 @@ using Netcd.Disk;
 using Netcd.Server.Loops;
 using Netcd.State.Directory.Files;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Membership;
 using Netcd.State.Machine.Requests;

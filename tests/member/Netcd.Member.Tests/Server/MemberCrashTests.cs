@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;

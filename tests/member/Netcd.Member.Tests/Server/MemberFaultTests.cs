@@ -1,5 +1,4 @@
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;

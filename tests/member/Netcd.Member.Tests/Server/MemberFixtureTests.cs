@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Disk;
 using Netcd.Server.Loops;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.TestKit;

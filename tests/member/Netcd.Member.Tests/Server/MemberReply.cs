@@ -1,5 +1,3 @@
-using Netcd.State.Machine;
-
 namespace Netcd.Server.Tests;
 
 internal sealed record MemberReply(Refusal Refusal, long Revision, byte[] Body, bool IsApplied);

@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Loops;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Schema;
 using Netcd.TestKit.Disk;

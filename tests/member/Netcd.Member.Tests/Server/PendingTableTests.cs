@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests;
 

@@ -1,5 +1,4 @@
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests;
 

@@ -1,5 +1,4 @@
 using Netcd.Disk;
-using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests;

@@ -2,7 +2,6 @@ using Netcd.Commands.Nodes;
 using Netcd.Doctor.Observed;
 using Netcd.Doctor.Results;
 using Netcd.Doctor.Stopped;
-using Netcd.Doctor.Witnesses;
 
 namespace Netcd.Doctor.Tests;
 

@@ -4,7 +4,6 @@ using Netcd.Api.Errors;
 using Netcd.Api.Tests.Support;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Access;
 

@@ -4,7 +4,6 @@ using Netcd.Api.Auditing;
 using Netcd.Api.Errors;
 using Netcd.Base;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 using Netcd.State.Machine.KeyValues;
 using Netcd.State.Machine.Requests;
 using Netcd.TestKit;

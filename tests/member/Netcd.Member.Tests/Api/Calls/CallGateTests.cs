@@ -3,7 +3,6 @@ using Netcd.Api.Tests.Support;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Calls;
 

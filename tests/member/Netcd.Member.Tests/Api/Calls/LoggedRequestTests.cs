@@ -4,7 +4,6 @@ using Netcd.Api.Tests.Support;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Loops.SlowRequests;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 
 namespace Netcd.Api.Tests.Calls;

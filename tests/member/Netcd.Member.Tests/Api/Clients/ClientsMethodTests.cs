@@ -6,7 +6,6 @@ using Netcd.Grpc;
 using Netcd.Grpc.Counting;
 using Netcd.Grpc.Server.Usage;
 using Netcd.Proto.Insight;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 using Order = Netcd.Proto.Insight.ClientsRequest.Types.Order;
 

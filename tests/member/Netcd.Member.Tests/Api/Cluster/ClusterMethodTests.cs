@@ -2,7 +2,6 @@ using Netcd.Api.Cluster;
 using Netcd.Api.Errors;
 using Netcd.Api.Tests.Support;
 using Netcd.Proto.EtcdServer;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Cluster;
 

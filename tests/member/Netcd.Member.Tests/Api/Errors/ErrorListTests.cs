@@ -1,7 +1,6 @@
 using System.Reflection;
 using Netcd.Api.Errors;
 using Netcd.Grpc;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Api.Tests.Errors;

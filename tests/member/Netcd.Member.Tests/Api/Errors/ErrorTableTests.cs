@@ -1,5 +1,4 @@
 using Netcd.Api.Errors;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Errors;
 

@@ -8,7 +8,6 @@ using Netcd.Proto.Auth;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Jobs.KeyLimits;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.TestKit;
 using static Netcd.Api.Tests.Support.TestApi;

@@ -5,7 +5,6 @@ using Netcd.Api.Tests.Support;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Kv;
 

@@ -4,7 +4,6 @@ using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 
 namespace Netcd.Api.Tests.Leases;
 

@@ -2,7 +2,6 @@ using Netcd.Api.Errors;
 using Netcd.Api.Maintenance;
 using Netcd.Api.Tests.Support;
 using Netcd.Proto.EtcdServer;
-using Netcd.State.Machine;
 using Action = Netcd.Proto.EtcdServer.DowngradeRequest.Types.DowngradeAction;
 
 namespace Netcd.Api.Tests.Maintenance;

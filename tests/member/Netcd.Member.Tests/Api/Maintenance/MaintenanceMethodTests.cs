@@ -4,7 +4,6 @@ using Netcd.Api.Tests.Support;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
-using Netcd.State.Machine;
 using Action = Netcd.Proto.EtcdServer.AlarmRequest.Types.AlarmAction;
 
 namespace Netcd.Api.Tests.Maintenance;

@@ -1,6 +1,5 @@
 using Netcd.Api.Tests.Support;
 using Netcd.Proto.EtcdServer;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Api.Tests.Metrics;

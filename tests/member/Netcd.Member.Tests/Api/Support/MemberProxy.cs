@@ -9,7 +9,6 @@ using Netcd.Server.Loops;
 using Netcd.Server.Loops.Peers;
 using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.States;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Auth;
 using Netcd.State.Machine.Requests;

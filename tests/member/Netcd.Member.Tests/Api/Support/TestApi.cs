@@ -7,7 +7,6 @@ using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
 using Netcd.Server.Loops;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 using Netcd.Web.Metrics;

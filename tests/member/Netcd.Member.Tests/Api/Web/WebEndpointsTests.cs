@@ -1,7 +1,7 @@
 using Netcd.Api.Tests.Support;
 using Netcd.Base;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
+using Netcd.TestKit;
 
 namespace Netcd.Api.Tests.Web;
 
@@ -62,10 +62,7 @@ public sealed class WebEndpointsTests
         try
         {
             var put = api.PutAsync("a", "1");
-            while (api.Disk.HangingCalls == 0)
-            {
-                await Task.Delay(1);
-            }
+            await Eventually.TrueAsync(() => api.Disk.HangingCalls > 0);
 
             // Each waits for the disk. On the thread pool they would block everything else for minutes.
             for (var i = 0; i < 1000; i++)

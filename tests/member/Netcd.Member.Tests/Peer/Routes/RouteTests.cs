@@ -4,7 +4,6 @@ using Netcd.Peer.Tests.Support;
 using Netcd.Peer.Tests.Transport;
 using Netcd.Raft.Messages;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Peer.Tests.Routes;

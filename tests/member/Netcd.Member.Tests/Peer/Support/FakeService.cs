@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Peer.Tests.Support;

@@ -8,7 +8,6 @@ using Netcd.Grpc.Server;
 using Netcd.Peer.Connections;
 using Netcd.Peer.Tests.Support;
 using Netcd.Raft.Messages;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Peer.Tests.Transport;

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;

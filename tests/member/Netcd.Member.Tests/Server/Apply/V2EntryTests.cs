@@ -1,5 +1,4 @@
 using Netcd.Base.Records;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;

@@ -2,7 +2,6 @@ using System.Text;
 using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Disk;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.TestKit;
 using Netcd.Wal;

@@ -1,7 +1,6 @@
 using System.Text;
 using Netcd.Raft.Messages;
 using Netcd.Server.Tests.Cluster;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Auth;

@@ -6,7 +6,6 @@ using Netcd.Server.Loops;
 using Netcd.Server.Loops.Peers;
 using Netcd.State.Directory.Boot;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.State.Machine.Versions;
 using Netcd.TestKit;

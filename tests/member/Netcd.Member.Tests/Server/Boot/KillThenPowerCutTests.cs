@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Loops;
 using Netcd.Server.Tests.Cluster;
-using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Boot;

@@ -1,6 +1,5 @@
 using Netcd.Disk;
 using Netcd.Network.Tests;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 using Netcd.Wal;
 

@@ -6,7 +6,6 @@ using Netcd.Server.Loops.Peers;
 using Netcd.Server.Tests.Cluster;
 using Netcd.State.Directory.Files;
 using Netcd.State.Directory.States;
-using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Boot;

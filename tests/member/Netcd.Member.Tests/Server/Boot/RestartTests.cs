@@ -4,7 +4,6 @@ using Netcd.Disk;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Loops;
 using Netcd.State.Directory.Files;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.Store.Storage;
 using Netcd.TestKit;

@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;

@@ -3,7 +3,6 @@ using Netcd.Base;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 
 namespace Netcd.Server.Tests.Cluster;

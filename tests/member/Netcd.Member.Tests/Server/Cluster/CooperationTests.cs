@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Loops;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Indexing;

@@ -4,7 +4,6 @@ using Netcd.Raft.Elections;
 using Netcd.Raft.Messages;
 using Netcd.State.Directory.Damage;
 using Netcd.State.Directory.Files;
-using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;
 

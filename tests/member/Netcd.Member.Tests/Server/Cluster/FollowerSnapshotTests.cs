@@ -2,7 +2,6 @@ using System.Text;
 using Netcd.Base;
 using Netcd.Raft.Messages;
 using Netcd.Server.Loops;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Mvcc;
 using Netcd.Store.Ranges;

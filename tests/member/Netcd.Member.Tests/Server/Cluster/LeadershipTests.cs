@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Raft.Messages;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Cluster;

@@ -4,7 +4,6 @@ using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.Server.Loops;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.Wal;
 

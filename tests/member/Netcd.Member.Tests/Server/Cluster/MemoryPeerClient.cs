@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Cluster;
 

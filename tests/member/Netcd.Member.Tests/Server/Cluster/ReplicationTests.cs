@@ -1,5 +1,3 @@
-using Netcd.State.Machine;
-
 namespace Netcd.Server.Tests.Cluster;
 
 public sealed class ReplicationTests

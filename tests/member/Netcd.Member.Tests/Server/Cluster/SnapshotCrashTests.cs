@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Raft.Messages;
-using Netcd.State.Machine;
 using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Cluster;

@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Jobs.Corruption;
 using Netcd.Server.Tests.Peers;
-using Netcd.State.Machine;
 using Netcd.Store.Mvcc;
 
 namespace Netcd.Server.Tests.Corruption;

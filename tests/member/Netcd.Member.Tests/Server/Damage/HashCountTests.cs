@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Server.Jobs.Damage;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Damage;
 

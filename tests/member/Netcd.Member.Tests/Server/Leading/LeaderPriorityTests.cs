@@ -1,5 +1,4 @@
 using Netcd.Server.Tests.Cluster;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Leading;

@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Server.Tests.Cluster;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Leading;

@@ -1,6 +1,5 @@
 using Netcd.Server.Loops.Leading;
 using Netcd.Server.Tests.Cluster;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Leading;

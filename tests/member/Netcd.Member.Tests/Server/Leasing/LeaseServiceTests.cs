@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Server.Jobs.Leasing;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Tests.Peers;
-using Netcd.State.Machine;
 using Netcd.Store.Leases;
 using Netcd.TestKit;
 

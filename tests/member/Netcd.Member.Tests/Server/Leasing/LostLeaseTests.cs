@@ -1,4 +1,3 @@
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;

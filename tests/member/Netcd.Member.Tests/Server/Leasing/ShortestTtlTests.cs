@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 
 namespace Netcd.Server.Tests.Leasing;

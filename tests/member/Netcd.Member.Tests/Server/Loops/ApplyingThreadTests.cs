@@ -1,7 +1,6 @@
 using Netcd.Raft.Messages;
 using Netcd.Server.Loops;
 using Netcd.Server.Tests.Cluster;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Requests;
 using Netcd.TestKit;
 

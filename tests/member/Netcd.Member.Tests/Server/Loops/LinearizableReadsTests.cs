@@ -5,7 +5,6 @@ using Netcd.Raft.Log;
 using Netcd.Raft.Messages;
 using Netcd.Server.Loops;
 using Netcd.Server.Loops.Waiting;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Loops;

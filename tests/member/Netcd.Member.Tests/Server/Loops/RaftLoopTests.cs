@@ -15,7 +15,6 @@ using Netcd.Server.Loops.Proposals;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
 using Netcd.Server.Tests.Peers;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;

@@ -6,7 +6,6 @@ using Netcd.Server.Loops;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Snapshots;
 using Netcd.Server.Tests.Cluster;
-using Netcd.State.Machine;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
 using Netcd.TestKit;

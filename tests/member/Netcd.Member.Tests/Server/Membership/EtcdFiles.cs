@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Base.Records;
 using Netcd.Raft.ConfChanges;
 using Netcd.State.Directory.Files;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.Store.Storage;
 using Netcd.TestKit.Disk;

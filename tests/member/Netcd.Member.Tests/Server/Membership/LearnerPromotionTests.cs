@@ -3,7 +3,6 @@ using Netcd.Base.Records;
 using Netcd.Raft;
 using Netcd.Raft.Tracker;
 using Netcd.Server.Jobs.Changes;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Membership;
 

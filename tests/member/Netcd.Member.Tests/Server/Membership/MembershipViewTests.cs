@@ -1,6 +1,5 @@
 using Netcd.Base;
 using Netcd.Raft.ConfChanges;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 
 namespace Netcd.Server.Tests.Membership;

@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Server.Jobs.Changes;
 using Netcd.Server.Loops.Peers;
 using Netcd.Server.Tests.Peers;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Membership;

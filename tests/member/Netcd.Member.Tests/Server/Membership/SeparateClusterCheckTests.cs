@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Server.Loops;
 using Netcd.State.Directory.Boot;
 using Netcd.State.Directory.Flags;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Membership;
 using Netcd.TestKit.Disk;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Netcd.Base;
 using Netcd.Server.Loops.Peers;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Peers;
 

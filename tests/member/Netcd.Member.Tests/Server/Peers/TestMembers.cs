@@ -1,5 +1,4 @@
 using Netcd.Base;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Peers;
 

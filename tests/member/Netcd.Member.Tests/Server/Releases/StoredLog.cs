@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Protobuf;
 using Netcd.Base.Records;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.TestKit.Disk;
 using Netcd.Wal;

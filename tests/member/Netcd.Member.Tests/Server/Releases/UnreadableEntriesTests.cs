@@ -2,7 +2,6 @@ using Netcd.Base;
 using Netcd.Raft.ConfChanges;
 using Netcd.Raft.Messages;
 using Netcd.Server.Tests.Cluster;
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Membership;
 using Netcd.State.Machine.Requests;

@@ -1,4 +1,3 @@
-using Netcd.State.Machine;
 using Netcd.State.Machine.Apply;
 using Netcd.State.Machine.Requests;
 

@@ -1,7 +1,6 @@
 using Netcd.Base;
 using Netcd.Server.Jobs.Versions;
 using Netcd.Server.Tests.Peers;
-using Netcd.State.Machine;
 
 namespace Netcd.Server.Tests.Versions;
 

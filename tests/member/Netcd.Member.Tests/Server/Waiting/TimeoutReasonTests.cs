@@ -4,7 +4,6 @@ using Netcd.Server.Loops.Peers;
 using Netcd.Server.Loops.Shared;
 using Netcd.Server.Loops.Waiting;
 using Netcd.Server.Tests.Peers;
-using Netcd.State.Machine;
 using Netcd.TestKit;
 
 namespace Netcd.Server.Tests.Waiting;

@@ -38,7 +38,7 @@ public sealed class ClientCertificateTests : IDisposable
         Assert.True(await TrustingClient.CanCallAsync(server, intermediate.Client()));
         Assert.False(await TrustingClient.CanCallAsync(server, forger.Client()));
         Assert.False(await TrustingClient.CanCallAsync(server, _pki.Client()));
-        Assert.False(await TrustingClient.CanCallAsync(server, intermediate.Client(usages: [TestPki.ServerAuth])));
+        Assert.False(await TrustingClient.CanCallAsync(server, intermediate.Client(usages: [TestCertificates.ServerAuth])));
         Assert.False(await TrustingClient.CanCallAsync(
             server, intermediate.Client(notBefore: now.AddDays(-9), notAfter: now.AddDays(-1))));
     }
@@ -99,7 +99,7 @@ public sealed class ClientCertificateTests : IDisposable
             server, _pki.Client(notBefore: now.AddDays(-9), notAfter: now.AddDays(-1))));
         Assert.False(await TrustingClient.CanCallAsync(
             server, _pki.Client(notBefore: now.AddDays(1), notAfter: now.AddDays(9))));
-        Assert.False(await TrustingClient.CanCallAsync(server, _pki.Client(usages: [TestPki.ServerAuth])));
+        Assert.False(await TrustingClient.CanCallAsync(server, _pki.Client(usages: [TestCertificates.ServerAuth])));
 
         await server.Log.WaitForAsync("x509: certificate signed by unknown authority");
         await server.Log.WaitForAsync("x509: certificate has expired or is not yet valid: current time");

@@ -56,7 +56,7 @@ public sealed class TlsRecordTests : IDisposable
         foreign.WriteServer(kind switch
         {
             "expired" => _pki.Client(notBefore: now.AddDays(-9), notAfter: now.AddDays(-1)),
-            "server" => _pki.Client(usages: [TestPki.ServerAuth]),
+            "server" => _pki.Client(usages: [TestCertificates.ServerAuth]),
             _ => foreign.Client(),
         });
         var credentials = kind == "none" ? "" : $"-cert {foreign.CertFile} -key {foreign.KeyFile}";
