@@ -133,6 +133,7 @@ public sealed class TestCertificates
     {
         using var key = KeyOf(rsaKey);
         var request = new CertificateRequest(new X500DistinguishedName(subject), SignerOf(key).PublicKey, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, true));
         if (hosts.Length > 0)
         {

@@ -45,6 +45,7 @@ public sealed partial class ImportTests
         from == to || (seen.Add(from) && Uses[from].Any(use => Reaches(use.Folder, to, seen)));
 
     // A file uses a folder if it names a type there that it sees: through an import, an outer namespace, or a qualifier.
+    // Many properties are called Member, so ArchitectureTests looks for that type.
     private static ILookup<string, (string File, string Folder)> FindUses()
     {
         var files = (
@@ -57,23 +58,23 @@ public sealed partial class ImportTests
             from file in files
             from Match name in Name().Matches(file.Code)
             let folder = folderOf.GetValueOrDefault(name.Groups["type"].Value)
-            where folder is not null && folder != file.Folder && folder != Parts[^1]
+            where folder is not null && folder != file.Folder && name.Groups["type"].Value != "Member"
             where name.Groups["qualifier"].Success
                 ? folder.EndsWith($".{name.Groups["qualifier"].Value}", StringComparison.Ordinal)
                 : folder == Parts[0] || file.Folder.StartsWith($"{folder}.", StringComparison.Ordinal) || file.Code.Contains($"using {folder};", StringComparison.Ordinal)
             select (From: file.Folder, Use: (file.Path, folder))).Distinct().ToLookup(use => use.From, use => use.Use);
     }
 
-    [GeneratedRegex("//.*")]
+    [GeneratedRegex("(?<= |^)//.*", RegexOptions.Multiline)]
     private static partial Regex Comment();
 
-    [GeneratedRegex(@"^(?:\w+ )*(?:class|struct|record|interface|enum) (\w+)\b(?! \w)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?:\w+ )*(?:class|struct|record|interface|enum|delegate \S+) (\w+)\b(?! \w)", RegexOptions.Multiline)]
     private static partial Regex TypeName();
 
     // Finds each word of a dotted name, with the word before it.
     [GeneratedRegex(@"(?:(?<=\b(?<qualifier>\w+)\.)|(?<![\w.]))(?<type>[A-Z]\w*)")]
     private static partial Regex Name();
 
-    [GeneratedRegex(@"\bNetcd\.(?:(?<files>Bbolt|Raft|State|Store|Wal)|Api|Daemon|Peer|Server)\b")]
+    [GeneratedRegex(@"\bNetcd\.(?:(?<files>Bbolt|Raft|State|Store|Wal)|Api|Daemon|Peer|Server)\b|\b(?<files>State)\.(?:Machine|Directory)\.")]
     private static partial Regex OfMember();
 }

@@ -85,8 +85,7 @@ public static class DiskPolicy
     public static TimeSpan CheckpointRest(TimeSpan work) => TimeSpan.FromTicks(100 * work.Ticks);
 
     /// <summary>
-    /// The pause after a step of the scan that checks a checkpoint. The scan takes at most a quarter of the time, and
-    /// reads at most 100 MB a second.
+    /// The pause after a step of a scrub, which so takes at most a quarter of the time, and reads at most 100 MB/s.
     /// </summary>
     public static TimeSpan ScanPause(TimeSpan work) => TimeSpan.FromTicks(Math.Max(ScanPauseMin.Ticks, 3 * work.Ticks));
 

@@ -30,7 +30,7 @@ internal sealed class CheckedProposal(
 
     /// <summary>Returns the waiter with which a request may be proposed at once; null if it must be checked.</summary>
     public static IProposalWaiter? WaiterIfNotNeeded(
-        ApiContext api, InternalRequestKind kind, ReadOnlySpan<byte> message, ProposalCall call)
+        ApiContext api, InternalRequestKind kind, ReadOnlySpan<byte> message, ProposalMethod method, CallTicket ticket)
     {
         KeyReservation? reservation = null;
         if (api.Member.MustJudge || api.KeyLimits?.Limiter.TryAdmit(kind, message, out reservation) == false)
@@ -38,6 +38,7 @@ internal sealed class CheckedProposal(
             return null;
         }
 
+        var call = new ProposalCall(method, ticket);
         return reservation?.Around(call) ?? call;
     }
 

@@ -50,7 +50,7 @@ internal abstract class ProposalMethod(
 
     protected CallStep Propose(ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket)
     {
-        if (CheckedProposal.WaiterIfNotNeeded(Api, Kind, message, new ProposalCall(this, ticket)) is not { } waiter)
+        if (CheckedProposal.WaiterIfNotNeeded(Api, Kind, message, this, ticket) is not { } waiter)
         {
             return ProposeIfAllowed(message.ToArray(), caller, ticket);
         }
@@ -66,7 +66,7 @@ internal abstract class ProposalMethod(
     protected CallStep Propose(
         ReadOnlySpan<byte> message, in CallerIdentity caller, CallTicket ticket, ref ReplyWriter reply)
     {
-        if (CheckedProposal.WaiterIfNotNeeded(Api, Kind, message, new ProposalCall(this, ticket)) is not { } waiter)
+        if (CheckedProposal.WaiterIfNotNeeded(Api, Kind, message, this, ticket) is not { } waiter)
         {
             return ProposeIfAllowed(message.ToArray(), caller, ticket);
         }

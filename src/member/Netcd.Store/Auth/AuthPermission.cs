@@ -18,3 +18,11 @@ public sealed record AuthPermission(PermissionType Type, byte[] Key, byte[] Rang
     public bool HasRange(ReadOnlySpan<byte> key, ReadOnlySpan<byte> rangeEnd) =>
         key.SequenceEqual(Key) && rangeEnd.SequenceEqual(RangeEnd);
 }
+
+/// <summary>authpb.Permission.Type. A value outside of the enum is kept, but grants nothing.</summary>
+public enum PermissionType
+{
+    Read = 0,
+    Write = 1,
+    ReadWrite = 2,
+}

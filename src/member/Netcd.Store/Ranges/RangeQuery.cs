@@ -53,3 +53,21 @@ public readonly ref struct RangeQuery
         && (MaxCreateRevision == 0 || createRevision <= MaxCreateRevision)
         && (MinCreateRevision == 0 || createRevision >= MinCreateRevision);
 }
+
+/// <summary>etcdserverpb.RangeRequest.SortOrder, with the same numbers.</summary>
+public enum RangeSortOrder
+{
+    None = 0,
+    Ascend = 1,
+    Descend = 2,
+}
+
+/// <summary>etcdserverpb.RangeRequest.SortTarget, with the same numbers.</summary>
+public enum RangeSortTarget
+{
+    Key = 0,
+    Version = 1,
+    Create = 2,
+    Mod = 3,
+    Value = 4,
+}

@@ -7,9 +7,10 @@ using Netcd.Store.Mvcc;
 namespace Netcd.Store.Scrubbing;
 
 /// <summary>
-/// Runs the <see cref="DatabaseScrub"/>: after a start from a checkpoint, which has not read the database, then at
-/// every <see cref="CheckpointOptions.ScrubInterval"/>, and on request. If the scrub is in the way of a compaction or
-/// of the quota, or a read fails, it is abandoned. It begins again after a <see cref="Rest"/> that doubles each time.
+/// Runs the <see cref="DatabaseScrub"/> after a start from a checkpoint, which has not read the database, and then
+/// every --scrub-interval (a day by default). It also runs one when a read finds damage, at a start with known damage,
+/// and after each compaction while that damage lasts. A scrub takes a quarter of the time at most. If it is in the way
+/// of a compaction or of the quota, or a read fails, it begins again after a <see cref="Rest"/> that doubles each time.
 /// </summary>
 internal sealed class ScrubSchedule(MvccStore store, CheckpointOptions options, TimeProvider time) : IDisposable
 {

@@ -22,3 +22,14 @@ internal sealed record NotifierCommand(WatchCommandKind Kind, WatchStream Stream
     /// <summary>The reason for a refusal.</summary>
     public string Reason { get; init; } = string.Empty;
 }
+
+internal enum WatchCommandKind
+{
+    Open,
+    Create,
+    Refuse,
+    Cancel,
+    RequestProgress,
+    Writable,
+    Close,
+}

@@ -12,7 +12,7 @@ internal static class PeerPorts
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
     // A member that fails at its start, and is restarted again and again, opens its port for a moment each time.
-    private static readonly TimeSpan DatabaseRecheck = TimeSpan.FromMilliseconds(700);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(700);
 
     /// <summary>Adds the members whose peer ports are open, and doubts about those out of reach.</summary>
     /// <param name="census">What is known so far.</param>
@@ -70,7 +70,7 @@ internal static class PeerPorts
             return closed;
         }
 
-        await Task.Delay(DatabaseRecheck);
+        await Task.Delay(RetryPause);
         return await ConnectAsync(address);
     }
 

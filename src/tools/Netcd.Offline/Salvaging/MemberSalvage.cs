@@ -2,6 +2,7 @@ using Netcd.Disk;
 using Netcd.Offline.Backups;
 using Netcd.Offline.Continuous;
 using Netcd.Offline.Observing;
+using Netcd.Offline.Reading;
 using Netcd.Offline.Salvaging.Guessing;
 using Netcd.Offline.Salvaging.Remains;
 using Netcd.State.Directory.Files;
@@ -194,4 +195,21 @@ public sealed class MemberSalvage(OfflineTools tools, SalvageOptions options)
         file.Write(length, hash.Finish().Hash);
         file.SyncData();
     }
+}
+
+/// <param name="DataDirectory">Absolute path of the damaged member's directory.</param>
+/// <param name="Output">Absolute path of the snapshot to write. It must not exist.</param>
+public sealed record SalvageOptions(string DataDirectory, string Output)
+{
+    /// <summary>Absolute path of the log; null if it is in the data directory.</summary>
+    public string? WalDirectory { get; init; }
+
+    /// <summary>An earlier snapshot or data directory of the same cluster; null for none.</summary>
+    public string? Backup { get; init; }
+
+    /// <summary>How to unpack the backup.</summary>
+    public StoreFileOptions BackupFiles { get; init; } = new();
+
+    /// <summary>Whether authentication may be turned off if the user root is lost.</summary>
+    public bool MayDisableAuth { get; init; }
 }

@@ -13,7 +13,8 @@ namespace Netcd.Server.Jobs.Damage;
 /// <summary>
 /// For a member in quarantine: fetches a peer's database, has its hash confirmed, and asks for the member to be opened
 /// again, which installs it (<see cref="RepairFiles"/>). If no peer can help, it checks its own database again
-/// (<see cref="DatabaseRecheck"/>). One attempt runs at a time.
+/// (<see cref="DatabaseRecheck"/>), and logs a <see cref="RepairAdvice"/>. The upkeep starts an attempt half an
+/// election timeout after the last.
 /// </summary>
 internal sealed class DatabaseRepair(
     MemberCore core, RequestIntake intake, PeerPrograms programs, Housekeeper housekeeper, Func<Task> reopen)
@@ -34,14 +35,14 @@ internal sealed class DatabaseRepair(
     // A disk that damages a second database so soon needs an operator.
     private static TimeSpan QuietTime => TimeSpan.FromDays(1);
 
-    private bool HasReturned =>
+    private bool HasDamageReturned =>
         core.Damage.Mark is { RepairedAt: { } repaired } mark && mark.FoundAt - repaired < QuietTime;
 
     // The obstacle that no attempt can overcome.
     private RepairObstacle LastingObstacle => core.Options.RepairsDatabase switch
     {
         false => RepairObstacle.Off,
-        _ when HasReturned => RepairObstacle.Returned,
+        _ when HasDamageReturned => RepairObstacle.Returned,
         _ => RepairObstacle.None,
     };
 
@@ -217,7 +218,7 @@ internal sealed class DatabaseRepair(
             return (RepairObstacle.Peers, $"no other member confirms the database of member {source.Id}");
         }
 
-        // A start takes a log that is behind its database for damaged. So the log must have reached the offer.
+        // If the database were ahead of the log, the next start would conclude that the log has lost entries.
         if (!await HasLogAsync() || core.Waiters.Applied < offer.Index)
         {
             return (RepairObstacle.Log, $"the log has not reached entry {offer.Index}");

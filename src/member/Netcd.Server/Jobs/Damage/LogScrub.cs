@@ -9,9 +9,9 @@ using Netcd.Wal;
 namespace Netcd.Server.Jobs.Damage;
 
 /// <summary>
-/// Reads the log and its newest snapshot file from the device, soon after the start and then with each scrub. Damage
-/// there can keep the member or etcd from starting. A running member needs neither, so it saves a new snapshot, and
-/// deletes a damaged segment early.
+/// Reads the log and its newest snapshot file from the device: five election timeouts after the start, every
+/// --scrub-interval, and when a read for a follower fails. Damage there can keep the member or etcd from starting. The
+/// running member has applied those entries, so it saves a new snapshot, and deletes a damaged segment early.
 /// </summary>
 internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, RequestIntake intake) : ILoop, IDisposable
 {

@@ -52,7 +52,7 @@ internal sealed record LeadPolicy(
 
     internal (Move Move, MemberId Target) Decide()
     {
-        // A follower with a priority asks for the lead itself. Otherwise a third member gets it.
+        // A follower with a priority asks for the lead itself. For any other reason, a member proposes another one.
         var isAsking = Reason == Priority && Leader != Self;
         var candidates = Voters.Where(voter => voter.Id != Leader && (voter.Id == Self) == isAsking
             && (Reason != Priority || voter.Standing?.Priority > Find(Leader)?.Standing?.Priority)).ToList();

@@ -114,3 +114,25 @@ public readonly record struct PeerHash(
 /// <param name="Bytes">Its length.</param>
 [StructLayout(LayoutKind.Auto)]
 public readonly record struct DatabaseOffer(LogIndex Index, long Revision, long CompactRevision, long Bytes);
+
+/// <summary>What a member tells the others before they defragment.</summary>
+public enum DefragmentState
+{
+    Idle,
+
+    /// <summary>It wants a turn, or may want one when its compaction ends. The leader lets it go first.</summary>
+    Waiting,
+
+    /// <summary>It is defragmenting, or asking the others whether it may.</summary>
+    Busy,
+}
+
+/// <summary>What a member says about leading. The default stands for a program without --leader-priority.</summary>
+/// <param name="Priority">Its --leader-priority.</param>
+/// <param name="Declines">Whether it stops, has or lately had a slow disk, or does not reach all voters.</param>
+/// <param name="IsQuarantined">Whether its database is damaged.</param>
+/// <param name="IsUnfit">Whether no quorum can count on it: its log has lost entries, or it stops.</param>
+/// <param name="IsConfirmed">Whether its checksums began with data that is known to have been sound.</param>
+[StructLayout(LayoutKind.Auto)]
+public readonly record struct LeaderStanding(
+    int Priority, bool Declines, bool IsQuarantined = false, bool IsUnfit = false, bool IsConfirmed = false);

@@ -61,6 +61,7 @@ public sealed class LogLoss(DirectoryOptions options, WalContent content)
                 MembershipStore.Read(database).Members.Where(member => !member.IsLearner).Select(member => member.Id));
         }
 
+        // With --unsafe-no-fsync, the operator has accepted that a crash loses entries.
         var (isAlone, isAccepted) = (voters.SetEquals([stored.Self]), options.Disk is UnsyncedDisk);
         var gap = $"the log ends at entry {last}, but the database has applied entry {database.ConsistentIndex}";
         if (isAlone && !isAccepted && content.Damage is { } fatal)

@@ -28,7 +28,8 @@ public sealed class QuarantineStart(
             return;
         }
 
-        // No peer could repair the only voter, and nobody needs its vote. So its start fails.
+        // The only voter goes on with damaged values, but this damage has kept its database from opening. No peer
+        // could repair it, and nobody needs its vote, so the start fails.
         if (isOnlyVoter)
         {
             ExceptionDispatchInfo.Throw(finding);

@@ -6,7 +6,7 @@ using Netcd.State.Machine.Membership;
 
 namespace Netcd.State.Directory.Boot;
 
-/// <summary>The second step of a restart: how the member starts. Deciding that touches no file.</summary>
+/// <summary>How a member restarts, decided from its <see cref="StoredMember"/>. That touches no file.</summary>
 /// <param name="State">The hard state to start with.</param>
 /// <param name="Added">The entries that the start appends to the log; null for none.</param>
 /// <param name="Storage">The log for Raft, with that state and those entries.</param>

@@ -36,3 +36,24 @@ public static class RepairText
     public static string ReplaceCommand(string name, ulong? cluster) =>
         $"etcdctl member replace {ShellText.Quote(name)}{(cluster is { } id ? $" --expect-cluster={id:x}" : "")}";
 }
+
+/// <summary>Why a member in quarantine does not fetch a database.</summary>
+public enum RepairObstacle
+{
+    None,
+
+    /// <summary>--auto-repair is off.</summary>
+    Off,
+
+    /// <summary>The damage has returned within a day after a repair.</summary>
+    Returned,
+
+    /// <summary>The log does not keep up with a leader: there is none, or the log has lost entries.</summary>
+    Log,
+
+    /// <summary>No peer can send a database that is confirmed, or that another agrees with.</summary>
+    Peers,
+
+    /// <summary>The disk has no room for another database, or fails.</summary>
+    Disk,
+}

@@ -73,7 +73,7 @@ public sealed class DataCopies(IDisk disk, DataLayout layout, string? marks)
     private bool IsHarmless(string folder, string name) =>
         name is "lost+found" || name.EndsWith(".log", StringComparison.Ordinal)
         || name.EndsWith(".log.gz", StringComparison.Ordinal)
-        || (folder == layout.Root && name is "fixtures" or "config" or "name" or "tombstone")
+        || (folder == layout.Root && name is "config" or "name" or "tombstone")
         || layout.IsAmong(DataLayout.UsualFiles, folder, name);
 
     private bool Exists(string path) => disk.DirectoryExists(path) || disk.FileExists(path);

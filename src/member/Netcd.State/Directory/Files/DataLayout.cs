@@ -12,8 +12,8 @@ public sealed class DataLayout(string dataDirectory, string? walDirectory)
     public const string RestoreFolder = "member.restoring", RecoveryPrefix = "before-recover-";
 
     /// <summary>
-    /// The files that a running member needs, or that have no values. A word in capitals stands for any text without a
-    /// dot. With --wal-dir, that directory takes the place of <c>member/wal</c>.
+    /// The files of a running member, which an erasure does not report as copies of the data. A word in capitals stands
+    /// for any text without a dot. With --wal-dir, that directory takes the place of <c>member/wal</c>.
     /// </summary>
     internal static IReadOnlyList<string> UsualFiles { get; } =
     [
@@ -21,10 +21,10 @@ public sealed class DataLayout(string dataDirectory, string? walDirectory)
         "member/snap/db", "member/snap/db.tmp", "member/snap/db.tmp.N",
         "member/snap/TERM-INDEX.snap", "member/snap/TERM-INDEX.snap.broken",
         "member/index-ID.checkpoint", "member/damage", "member/refused-FIRST-LAST", "member/lost-entries",
-        "member/recovered", "member/last-error",
+        "member/recovered", "member/last-error", "fixtures/",
     ];
 
-    /// <summary>What is there only during or after an incident. A name that ends in a slash is a folder.</summary>
+    /// <summary>The others, which work in progress or an incident leaves. A folder ends in a slash.</summary>
     internal static IReadOnlyList<string> RareFiles { get; } =
     [
         "member/wal/SEQUENCE-INDEX.wal.tmp", "member/wal.tmp/", "member/wal/ffffffffffffffff-0000000000000000.wal/",
@@ -32,7 +32,8 @@ public sealed class DataLayout(string dataDirectory, string? walDirectory)
         "member/wal/SEQUENCE-INDEX.wal.broken.tmp", "member/snap/tmpN", "member/snap/INDEX.snap.db",
         "member/snap/db.fetched", "member/snap/db.damaged", "member/quarantine/", "member/MARK.tmp",
         "member/recover.lock", $"{RecoveryPrefix}N/", $"{RecoveryPrefix}unfinished/", $"{RestoreFolder}/",
-        "member.new/", "member.copying/", "member.old/", "proxy/",
+        "member.new/", "member.copying/", "member.old/", "member.old.~N~/", "member.copied/", "moved-to", ".touch",
+        "proxy/",
     ];
 
     public string Root { get; } = dataDirectory.TrimEnd('/');

@@ -41,12 +41,12 @@ public readonly record struct MarkFile(string Folder, string Name)
         disk.SyncDirectory(Folder);
     }
 
-    /// <summary>Deletes it durably, if it is there.</summary>
+    /// <summary>Durably deletes it, and what an interrupted write has left.</summary>
     public void Delete(IDisk disk)
     {
-        if (disk.FileExists(Path))
+        foreach (var path in new[] { Path + ".tmp", Path }.Where(disk.FileExists))
         {
-            disk.DeleteFile(Path);
+            disk.DeleteFile(path);
             disk.SyncDirectory(Folder);
         }
     }

@@ -57,7 +57,8 @@ internal static class AuditNotes
 
         if (places.HasFlag(CopyPlaces.LeftoverFiles))
         {
-            yield return "On a stopped member, delete the temporary and .broken files in member/snap and member/wal.";
+            yield return "Once a member has caught up with a quorum, stop it, and delete the temporary and .broken "
+                + "files in member/snap and member/wal.";
         }
 
         yield return "Then take a new snapshot or start a new continuous backup, and delete the earlier ones.";

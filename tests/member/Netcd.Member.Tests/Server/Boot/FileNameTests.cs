@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Netcd.State.Directory.Files;
 using Netcd.TestKit;
+using Netcd.TestKit.Disk;
 
 namespace Netcd.Server.Tests.Boot;
 
@@ -11,6 +12,18 @@ public sealed class FileNameTests
         DataLayout.UsualFiles.Concat(DataLayout.RareFiles).Order(StringComparer.Ordinal),
         File.ReadLines(Path.Combine(Fixtures.RepositoryRoot, "docs/formats/data-directory.md")).Where(static line => line.StartsWith("| `"))
             .SelectMany(static line => Regex.Matches(line.Split('|')[1], "`(.*?)`")).Select(static name => name.Groups[1].Value).Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void Deleting_a_mark_also_deletes_what_an_interrupted_write_has_left()
+    {
+        var (disk, layout) = (new SimDisk(), new DataLayout("/data", null));
+        disk.CreateDirectory(layout.Member);
+        disk.Open(layout.RecoveryMark.Path + ".tmp", Disk.DiskOpenMode.Create).Dispose();
+
+        layout.RecoveryMark.Delete(disk);
+
+        Assert.Empty(disk.List(layout.Member));
+    }
 
     [Theory]
     [InlineData("/log", "0000000000000001-00000000000000a0.wal", true)]
