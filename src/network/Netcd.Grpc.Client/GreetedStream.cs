@@ -23,6 +23,9 @@ internal sealed class GreetedStream(Stream inner, Action greeted, Action closed)
 
     // The writer of the preface also reads the server's greeting. Until then, the reader waits for this task.
     private readonly TaskCompletionSource _greeted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // The framework may report the reader's error instead of the writer's, so that too must say that nothing was sent.
+    private IOException? _failure;
     private byte[]? _greeting;
     private int _start;
     private int _end;
@@ -32,7 +35,7 @@ internal sealed class GreetedStream(Stream inner, Action greeted, Action closed)
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _end > _start ? new ValueTask<int>(Take(buffer.Span))
-            : _greeted.Task.IsCompleted ? ReadMoreAsync(buffer, cancellationToken)
+            : _greeted.Task.IsCompleted && _failure is null ? ReadMoreAsync(buffer, cancellationToken)
             : ReadGreetingAsync(buffer, cancellationToken);
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
@@ -66,30 +69,26 @@ internal sealed class GreetedStream(Stream inner, Action greeted, Action closed)
         try
         {
             await SendPrefaceAsync(preface, _greeting, cancellation).ConfigureAwait(false);
-            _end = await ReadHeaderAsync(_greeting, cancellation).ConfigureAwait(false);
+            var length = await ReadHeaderAsync(_greeting, cancellation).ConfigureAwait(false);
+            _end = length >= HeaderBytes && _greeting[TypeOffset] == SettingsType ? length
+                : throw new IOException(length == 0 ? "EOF" : "error reading server preface: no HTTP/2 settings");
         }
         catch (IOException problem)
         {
-            throw new NoGreetingException(TlsErrorText.FindAlert(problem) ?? problem.Message, problem);
+            _failure = problem;
+            throw NoGreeting(problem);
         }
         finally
         {
             _greeted.TrySetResult();
         }
 
-        if (_end == 0)
-        {
-            throw new NoGreetingException("EOF");
-        }
-
-        if (_end < HeaderBytes || _greeting[TypeOffset] != SettingsType)
-        {
-            throw new NoGreetingException("error reading server preface: no HTTP/2 settings");
-        }
-
         _isOpen = 1;
         greeted();
     }
+
+    private static NoGreetingException NoGreeting(IOException problem) =>
+        new(TlsErrorText.FindAlert(problem) ?? problem.Message, problem);
 
     // A server that rejects our certificate may close the connection before this write. Its alert says more than the
     // failed write, and reading throws it.
@@ -127,7 +126,7 @@ internal sealed class GreetedStream(Stream inner, Action greeted, Action closed)
     private async ValueTask<int> ReadGreetingAsync(Memory<byte> buffer, CancellationToken cancellation)
     {
         await _greeted.Task.WaitAsync(cancellation).ConfigureAwait(false);
-        return Take(buffer.Span);
+        return _failure is null ? Take(buffer.Span) : throw NoGreeting(_failure);
     }
 
     // At the end of a connection, the framework fails the calls that the server had accepted with the code of its
