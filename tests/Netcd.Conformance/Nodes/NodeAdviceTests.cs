@@ -103,7 +103,7 @@ public sealed class NodeAdviceTests
         await NodeLayouts.InstallAsync(host, "static pod");
         var stop = (await RestoreAsync(host, "kube.snap"))[0].Command;
         await host.WriteAsync("pod", """
-            exec -a etcd bash -c "touch runs-$1; trap 'trap : TERM; sleep 6; rm runs-$1; exit' TERM; while :; do sleep 0.1; done" \
+            exec -a etcd bash -c "trap 'trap : TERM; sleep 6; rm -f runs-$1; exit' TERM; : > runs-$1; while :; do sleep 0.1; done" \
               --listen-peer-urls=https://127.0.0.1:$2 --data-dir=/var/lib/etcd
             """);
         await host.WriteAsync("late", $"while test -e {NodeLayouts.Manifest}; do sleep 0.1; done; sleep $1; bash pod $2 2380 &");

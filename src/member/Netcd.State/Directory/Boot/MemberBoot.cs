@@ -15,8 +15,8 @@ namespace Netcd.State.Directory.Boot;
 
 /// <summary>
 /// Prepares a member from its data directory, up to the point where raft can start: as part of a new cluster, after a
-/// restart, or as a new cluster with one member. Whatever can refuse a start comes before the first change to a file.
-/// Source: etcd's server/etcdserver/bootstrap.go.
+/// restart, or as a new cluster with one member. Apart from installing a repair, whatever can refuse a start comes
+/// before the log or the database changes. Source: etcd's server/etcdserver/bootstrap.go.
 /// </summary>
 public sealed class MemberBoot
 {
@@ -149,7 +149,7 @@ public sealed class MemberBoot
         return Open(stored, plan, snapshots);
     }
 
-    // The third step of a restart, and the first that changes files.
+    // The last step of a restart, which may change the log and the database.
     private BootResult Open(StoredMember stored, RestartPlan plan, SnapshotDirectory snapshots)
     {
         var (snapshot, history) = (stored.Start.Snapshot, stored.History);
