@@ -64,7 +64,9 @@ internal sealed record SimulatorOutput(int Status, string Text, string Errors)
     private static async Task<SimulatorOutput> RunAsync(ProcessStartInfo start)
     {
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(55));
+
+        // With its low priority, it gets few turns until the tests of real servers have ended. That can take an hour.
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(115));
         using var process = Process.Start(start)!; // Null only with a shell.
         try
         {

@@ -6,7 +6,7 @@ namespace Netcd.TestRunner;
 internal sealed class TestBatch(string[] assemblies, string filter, string resultFile, bool hasOwnNetwork)
 {
     // At the lowest priority, tests may wait half an hour for a processor. A run that hangs must end before its caller gives up.
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(60);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(120);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
 
     // The report has the same facts.

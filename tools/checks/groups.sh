@@ -37,7 +37,7 @@ logged() { # time limit, name, command whose last line counts its tests...
 }
 
 run_tests() { # name, options of tools/run-tests...
-  logged 65m "$1" tools/run-tests "--results=artifacts/tests/$1" "${@:2}"
+  logged 125m "$1" tools/run-tests "--results=artifacts/tests/$1" "${@:2}"
 }
 
 simulate() { # first seed, count
