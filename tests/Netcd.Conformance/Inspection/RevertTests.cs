@@ -45,7 +45,7 @@ public sealed class RevertTests
             set -e -m -o pipefail; cd {{directory.Path}}; export ETCDCTL_ENDPOINTS={{server.ClientUrl}}
             good() { etcdctl get --prefix /app/ --print-value-only | awk '/good/ { n++ } END { print n + 0 }'; }
             for value in Z29vZA== YmFk; do
-              seq 1000 4999 | xargs -I N printf 'next\nurl=%s/v3/kv/put\ndata={"key":"L2FwcC8xN","value":"%s"}\n' $ETCDCTL_ENDPOINTS $value | tail -n +2 > puts
+              for n in {1000..4999}; do printf 'next\nurl=%s/v3/kv/put\ndata={"key":"L2FwcC8x%s","value":"%s"}\n' $ETCDCTL_ENDPOINTS $n $value; done | tail -n +2 > puts
               curl --silent --fail --noproxy '*' --parallel --config puts > /dev/null
             done
             coproc etcdctl watch --prefix /app/ --rev=8001 2> /dev/null
@@ -89,5 +89,5 @@ public sealed class RevertTests
     private static string LastLine(ProcessResult result) => result.Success.TrimEnd().Split('\n')[^1];
 
     private static Task<ProcessResult> PasteAsync(string line, string variable = "ETCDCTL_COMMAND_TIMEOUT=90s") => ProcessRunner.RunAsync(
-        "bash", ["-c", $"export PATH={Path.GetDirectoryName(Programs.NetcdCtl)}:$PATH ETCDCTL_DIAL_TIMEOUT=30s {variable}; {line}"]);
+        "bash", ["-c", $"export PATH={Path.GetDirectoryName(Programs.NetcdCtl)}:$PATH ETCDCTL_DIAL_TIMEOUT=30s {variable}; {line}"], timeLimit: TimeSpan.FromMinutes(10));
 }

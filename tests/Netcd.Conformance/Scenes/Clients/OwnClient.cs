@@ -16,6 +16,9 @@ internal sealed class OwnClient(ClientRoute route) : ISceneClient
         Password = route.Password,
     });
 
+    // Before a scene, all clients start at once, which can hold up this process for longer than a call may take.
+    private EtcdClient Patient => _client.WithTimeout(TimeSpan.FromSeconds(30));
+
     public Task PutAsync(string key, string value) => _client.Kv.PutAsync(key, value);
 
     public async Task<string?> GetAsync(string key) =>
@@ -35,7 +38,7 @@ internal sealed class OwnClient(ClientRoute route) : ISceneClient
 
     public async Task<string?> HoldLeaseAsync(string key)
     {
-        await _client.Kv.PutAsync(key, "held", new PutOptions { Lease = (await OpenAsync()).Lease });
+        await Patient.Kv.PutAsync(key, "held", new PutOptions { Lease = (await OpenAsync()).Lease });
         return key;
     }
 
@@ -55,7 +58,7 @@ internal sealed class OwnClient(ClientRoute route) : ISceneClient
 
     private async Task<EtcdSession> OpenAsync()
     {
-        _sessions.Add(await EtcdSession.OpenAsync(_client, ttlSeconds: ISceneClient.LeaseSeconds));
+        _sessions.Add(await EtcdSession.OpenAsync(Patient, ttlSeconds: ISceneClient.LeaseSeconds));
         return _sessions[^1];
     }
 }
