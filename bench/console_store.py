@@ -3,7 +3,7 @@ import sys
 from collections.abc import Iterator
 from itertools import islice
 
-from bench.harness import Member
+from bench.harness import Member, field
 
 KEYS_PER_TRANSACTION, BYTES_PER_TRANSACTION = 2000, 1_000_000
 NAMESPACES, REVISIONS = 1000, 5000
@@ -46,12 +46,6 @@ NAMESPACED: list[Resource] = [
     ("services/specs", "v1", "Service", 20_000, 100),
     ("statefulsets", "apps/v1", "StatefulSet", 2000, 400),
 ]
-
-
-def field(number: int, content: bytes) -> bytes:
-    """Returns a field of Protocol Buffers with less than 16,384 bytes."""
-    size = len(content)
-    return bytes([number << 3 | 2, size] if size < 128 else [number << 3 | 2, size & 127 | 128, size >> 7]) + content
 
 
 def stored(resource: Resource, namespace: str, name: str) -> tuple[str, bytes]:

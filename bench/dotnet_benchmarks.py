@@ -68,15 +68,18 @@ docs/developers/benchmarks.md explains the scenes and the verdict.""", [
 
 ALL = [
     Benchmark("compare", "CPU time, rate, latency and memory of single workloads", "Go etcd", """\
-The programs take turns. The last column has the least and the most CPU time of a round; a difference within that range
-may be noise. Several members share the load, and their CPU time is added up. The rows on the leader and on a follower
-have at least three members. The row "Kubernetes" imitates an API server.""", [
+The programs take turns. A cell has the median of the rounds, and the worst round in brackets. The last column has the
+least and the most CPU time of a round; a difference within that range may be noise. Several members share the load, and
+their CPU time is added up. The rows on the leader and on a follower have at least three members. The row "Kubernetes"
+imitates an API server.""", [
         ONLY, Option("--rounds", 3, "rounds, of which the median counts"), SCALE, TLS, MEMBERS, GO, NO_GO, BEFORE,
         Option("--bare", False, "add a server that only moves the same bytes, as a lower bound for one member"),
         Option("--megabytes", None, "size of the database to defragment (default: 100, scaled)"),
         Option("--nodes", None, "nodes of the imitated API server (default: 1000, scaled)"),
         Option("--pods", 2, "pods on each node"), COMPACT_SECONDS, LIST_SECONDS, SYNC_MS, ROUND_TRIP_MS,
         Option("--seconds", 10, "duration of the imitation; from 20 on, it prints the memory over time"),
+        Option("--stalls", False, "list each stall of over 20 ms in the rows Kubernetes, compaction and "
+               "defragmentation, and how much of it a sleeping thread and a plain writer have seen too"),
     ], load("compare")),
     Benchmark("capacity", "the most Kubernetes nodes that each program carries", "Go etcd", """\
 An imitated API server tries one size after another. By default, the search takes under 15 minutes.""", [

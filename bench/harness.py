@@ -99,8 +99,19 @@ def kibibytes(pid: int, row: str) -> int:
     return int(Path(f"/proc/{pid}/status").read_text().split(f"{row}:")[1].split()[0])
 
 
+def cpu_seconds(pid: int) -> float:
+    """Returns the CPU time of all threads of a process, including those that have ended."""
+    return time.clock_gettime(~pid << 3 | 2)  # The id that clock_getcpuclockid computes.
+
+
 def encode(data: str | bytes) -> str:
     return base64.b64encode(data.encode() if isinstance(data, str) else data).decode()
+
+
+def field(number: int, content: bytes) -> bytes:
+    """Returns a field of Protocol Buffers with less than 16,384 bytes."""
+    size = len(content)
+    return bytes([number << 3 | 2, size] if size < 128 else [number << 3 | 2, size & 127 | 128, size >> 7]) + content
 
 
 def p99(ordered: Sequence[float]) -> float:

@@ -57,9 +57,9 @@ def measure(options: Namespace, servers: dict[str, Path], member: Member, keys: 
                     table[label, unit][name].append(figure)
             member.stop()
     title = f"{member.database.stat().st_size / GIGABYTE:.2f} GB, {keys:,} keys"
-    print(f"{title:56}" + "".join(f"{name:>9}" for name in servers))
+    print(f"{title:56}" + "".join(f"{name:>9}{'worst':>9}" for name in servers))
     for (label, unit), cells in table.items():
-        row = [f"{median(cells[name]):9.2f}" if cells[name] else " " * 9 for name in servers]
+        row = [f"{median(cells[name]):9.2f}{max(cells[name]):9.2f}" if cells[name] else " " * 18 for name in servers]
         print(f"{label:32}{unit:24}{''.join(row)}")
 
 
@@ -93,6 +93,6 @@ def run(options: Namespace) -> bool:
 BENCHMARK = Benchmark("large", "restart, join, snapshot and defragmentation of a store", "Go etcd", __doc__, [
     Option("--gigabytes", 0.8, "size of the database file", amount),
     Option("--only", ",".join(STEPS), "the steps to run", step_names),
-    Option("--rounds", 1, "rounds, of which the median counts"), GO, NO_GO, BEFORE,
+    Option("--rounds", 1, "rounds, of which the median and the worst are printed"), GO, NO_GO, BEFORE,
     Option("--memory", None, "limit for each member in GB, including its page cache; needs root", amount),
 ], run)

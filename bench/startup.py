@@ -12,7 +12,7 @@ from pathlib import Path
 from statistics import median
 
 from bench.benchmark import Benchmark, Option
-from bench.harness import ROOT, Member, go_program, kibibytes, netcd_program, output
+from bench.harness import ROOT, Member, cpu_seconds, go_program, kibibytes, netcd_program, output
 
 IDLE_ROUNDS = 3  # The memory hardly varies.
 
@@ -45,9 +45,9 @@ def time_server(program: Path, pki: Path | None, idle_seconds: int) -> list[floa
         member.launch(program)
         member.wait_until(lambda: is_healthy(member), pause=0.001)
         wall = (time.perf_counter() - began) * 1000
-        cpu = sum(int(path.read_text().split()[0]) for path in Path(f"/proc/{member.pid}").glob("task/*/schedstat"))
+        cpu = cpu_seconds(member.pid)
         time.sleep(idle_seconds)
-        return [wall, cpu / 1e6, *(kibibytes(member.pid, row) / 1024 for row in ("VmRSS", "RssAnon"))]
+        return [wall, cpu * 1000, *(kibibytes(member.pid, row) / 1024 for row in ("VmRSS", "RssAnon"))]
 
 
 def measure(options: Namespace, work: Path, pki: Path | None) -> None:
@@ -67,13 +67,14 @@ def measure(options: Namespace, work: Path, pki: Path | None) -> None:
         walls, cpus, *sizes = zip(*rows, strict=True)
         counted = IDLE_ROUNDS if title == "first answer" else options.rounds
         print(f"{title + (', TLS' if pki else ''):24}{name:6}{min(walls):7.1f} ms{median(walls):7.1f} ms"
-              f"{median(cpus):7.1f} ms" + "".join(f"{max(size[:counted]):7.1f} MB" for size in sizes))
+              f"{max(walls):7.1f} ms{median(cpus):7.1f} ms"
+              + "".join(f"{max(size[:counted]):7.1f} MB" for size in sizes))
 
 
 def run(options: Namespace) -> bool:
     with tempfile.TemporaryDirectory() as work:
         output(ROOT / "tools/make-certs", f"{work}/pki")
-        print(f"{'':30}{'shortest':>10}{'median':>10}{'CPU':>10}{'memory':>10}{'private':>10}")
+        print(f"{'':30}{'shortest':>10}{'median':>10}{'longest':>10}{'CPU':>10}{'memory':>10}{'private':>10}")
         for pki in (None, Path(work, "pki")):
             measure(options, Path(work), pki)
     return True

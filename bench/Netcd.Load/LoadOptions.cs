@@ -11,7 +11,8 @@ internal sealed class LoadOptions
         "first", "folders", "go", "growth", "idle-seconds", "key", "key-size", "key-space-size", "keys-only", "leases",
         "leases-only", "limit", "list", "list-seconds", "megabytes", "members", "memory-seconds", "netcd", "no-go",
         "nodes", "only", "pid", "pods", "prefix", "put-rate", "puts", "round-trip-ms", "rounds", "scale", "seconds",
-        "streams", "sync-file", "sync-ms", "tls", "total", "txn-ops", "val-size", "varied", "watchers-per-stream",
+        "stalls", "streams", "sync-file", "sync-ms", "tls", "total", "txn-ops", "val-size", "varied",
+        "watchers-per-stream",
     };
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);

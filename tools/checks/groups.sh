@@ -119,6 +119,7 @@ group_benchmarks() {
   check 1m "help of the benchmarks" bash -ec "$help"
   check 5m "load generator" bench/run compare --bare "${row[@]}"
   check 5m "load of a cluster" bench/run compare --members=3 "${row[@]}"
+  check 5m "stalls" bench/run compare --no-go --only=Kubernetes --nodes=20 --seconds=1 --rounds=1 --stalls
   check 5m "fail-over" bench/run failover --rounds=1
   check 5m "slow disks" bench/run slow-disks --no-go --seconds=1
   check 5m "salvage" bench/run salvage --megabytes=20 --rounds=1

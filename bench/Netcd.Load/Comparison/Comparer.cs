@@ -1,5 +1,6 @@
 using Netcd.Load.Delays;
 using Netcd.Load.Echo;
+using Netcd.Load.Stalls;
 using Netcd.Load.Workloads;
 
 namespace Netcd.Load.Comparison;
@@ -152,7 +153,7 @@ internal sealed class Comparer
         return result;
     }
 
-    private static async Task<Measurement> MeasureLoadAsync(
+    private async Task<Measurement> MeasureLoadAsync(
         Scenario scenario, string name, LoadOptions options, ServersUnderLoad servers)
     {
         // Warm up first, because code is compiled on first use. A server that runs for months does not notice that.
@@ -162,8 +163,11 @@ internal sealed class Comparer
             await LoadAsync(scenario.Workload, options.With(scenario.Options).With($"--total={warmUp}"));
         }
 
-        var usage = new UsageWindow(name, () => servers.Usage);
+        var listsStalls = options.Has("stalls") && scenario.Workload is "kubernetes" or "compact" or "defragment";
+        using var stalls = listsStalls ? new StallLog(Path.Combine(_root, Path.GetRandomFileName())) : null;
+        var usage = new UsageWindow(name, () => servers.Usage) { Stalls = stalls };
         var result = await LoadAsync(scenario.Workload, options.With(scenario.Options), usage);
+        stalls?.Print($"{name}: {scenario.Name}", usage.Measured);
         return new Measurement(
             result.PerSecond, result.Percentile(0.5), result.Percentile(0.99),
             usage.CpuSeconds / result.Requests * 100_000, usage.After.PeakRssBytes)

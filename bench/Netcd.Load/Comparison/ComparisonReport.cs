@@ -1,8 +1,8 @@
 namespace Netcd.Load.Comparison;
 
 /// <summary>
-/// Prints the medians of each program, and their ratios to those of the last program. A second table has the figures
-/// that only some workloads report.
+/// Prints the medians of each program, and their ratios to those of the last program. The worst figure of any round
+/// follows its median in brackets. A second table has the figures that only some workloads report.
 /// </summary>
 internal sealed class ComparisonReport(string[] programs)
 {
@@ -19,8 +19,11 @@ internal sealed class ComparisonReport(string[] programs)
         {
             var cpu = all.ConvertAll(round => round.CpuSecondsPer100k);
             Console.Out.WriteLine(
-                $"| {title} | {name} | {m.PerSecond:f0} | {m.P50Milliseconds:f2} | {m.P99Milliseconds:f2} | "
-                + $"{m.CpuSecondsPer100k:f3} | {m.PeakRssBytes / 1e6:f0} | {Spread(cpu)} |");
+                $"| {title} | {name} | {m.PerSecond:f0} ({all.Min(round => round.PerSecond):f0}) | "
+                + $"{m.P50Milliseconds:f2} ({all.Max(round => round.P50Milliseconds):f2}) | "
+                + $"{m.P99Milliseconds:f2} ({all.Max(round => round.P99Milliseconds):f2}) | "
+                + $"{m.CpuSecondsPer100k:f3} | "
+                + $"{m.PeakRssBytes / 1e6:f0} ({all.Max(round => round.PeakRssBytes) / 1e6:f0}) | {Spread(cpu)} |");
         }
 
         var ours = medians[^1];
@@ -38,7 +41,9 @@ internal sealed class ComparisonReport(string[] programs)
         {
             var values = Array.ConvertAll(rounds, all => Middle(all, m => m.Figures[index].Value));
             var ratios = values[..^1].Select(value => values[^1] > 0 ? $"**{value / values[^1]:f2}**" : "");
-            _figureRows.Add(Row([title, figure.Name, .. values.Select(value => $"{value:0.###}"), .. ratios]));
+            var cells = values.Zip(
+                rounds, (value, all) => $"{value:0.###} ({all.Max(m => m.Figures[index].Value):0.###})");
+            _figureRows.Add(Row([title, figure.Name, .. cells, .. ratios]));
         }
     }
 

@@ -166,6 +166,7 @@ internal sealed class ImitatedCluster(PollLoop loop, LoadOptions options)
     private async Task<LoadResult> MeasureAsync(int seconds, UsageWindow usage)
     {
         await PrepareAsync();
+        Storage.Stalls = usage.Stalls;
         var clock = new Stopwatch();
         await LoadAsync(seconds, Begin, () => false, CancellationToken.None);
         await Runner.FinishAsync(() => false);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Netcd.Base;
 using Netcd.Load.Polling;
+using Netcd.Load.Stalls;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Load.Kubernetes;
@@ -39,6 +40,8 @@ internal sealed class ImitatedStorage(PollLoop loop, LoadOptions options)
 
     public LatencyLog CallLatencies { get; } = new();
 
+    public StallLog? Stalls { get; set; }
+
     /// <summary>The times from sending a write to receiving its event.</summary>
     public LatencyLog EventLatencies { get; } = new();
 
@@ -68,7 +71,9 @@ internal sealed class ImitatedStorage(PollLoop loop, LoadOptions options)
         }
         finally
         {
-            CallLatencies.Add(Stopwatch.GetTimestamp() - began);
+            var ended = Stopwatch.GetTimestamp();
+            CallLatencies.Add(ended - began);
+            Stalls?.NoteCall(new Spell(began, ended));
         }
     }
 

@@ -16,6 +16,7 @@ internal sealed record RowOutcome(TrialFigures Tenth, TrialFigures Full)
     private string? Error => Tenth.Error ?? Full.Error;
 
     public string WaitCell => $"{Seen.WaitMilliseconds:f0} {Seen.Operation}"
+        + (Full.WorstWaitMilliseconds is { } worst ? $" (worst round {worst:f0})" : "")
         + (Seen.IsLeaseLost ? ", lease lost" : "") + (Seen.Error is null ? "" : ", calls failed");
 
     public string CpuCell =>

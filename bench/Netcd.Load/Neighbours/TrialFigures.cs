@@ -5,6 +5,9 @@ internal sealed record TrialFigures
 {
     public BystanderReport Seen { get; init; } = BystanderReport.Empty;
 
+    /// <summary>The second client's longest wait in any round, if there were several.</summary>
+    public double? WorstWaitMilliseconds { get; init; }
+
     /// <summary>The server's CPU time, without the second client's share.</summary>
     public double CpuMilliseconds { get; init; }
 
@@ -27,6 +30,7 @@ internal sealed record TrialFigures
         return new TrialFigures
         {
             Seen = wait with { IsLeaseLost = seen.IsLeaseLost, Error = seen.Error },
+            WorstWaitMilliseconds = rounds.Count > 1 ? rounds.Max(round => round.Seen.WaitMilliseconds) : null,
             CpuMilliseconds = Median(round => round.CpuMilliseconds).CpuMilliseconds,
             LeftBytes = memory.LeftBytes, Memory = memory.Memory,
             Exceeded = rounds.Select(round => round.Exceeded).Max(), Error = rounds.Select(round => round.Error).Max(),

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Netcd.Load.Connections;
 using Netcd.Load.GrpcGo;
+using Netcd.Load.Stalls;
 using Netcd.Proto.EtcdServer;
 
 namespace Netcd.Load.Workloads;
@@ -24,7 +25,7 @@ internal sealed class MaintenanceLoad(LoadOptions options, UsageWindow usage)
 
     private readonly int _perSecond = options.Positive("put-rate", 1000);
     private readonly ByteString _value = ByteString.CopyFrom(new byte[options.ValueBytes]);
-    private readonly ConcurrentQueue<(long Began, long Ended)> _puts = new();
+    private readonly ConcurrentQueue<Spell> _puts = new();
     private int _retries;
 
     public Task<LoadResult> CompactAsync() => RunAsync(async (connection, revision) =>
@@ -121,7 +122,9 @@ internal sealed class MaintenanceLoad(LoadOptions options, UsageWindow usage)
                 await Task.Delay(RetryPause);
             }
 
-            _puts.Enqueue((began, Stopwatch.GetTimestamp()));
+            var put = new Spell(began, Stopwatch.GetTimestamp());
+            _puts.Enqueue(put);
+            usage.Stalls?.NoteCall(put);
         }
         finally
         {

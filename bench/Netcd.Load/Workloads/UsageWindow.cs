@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using Netcd.Load.Comparison;
+using Netcd.Load.Stalls;
 
 namespace Netcd.Load.Workloads;
 
@@ -13,9 +15,22 @@ internal sealed class UsageWindow(string server, Func<ServerUsage>? read)
 
     public double CpuSeconds => After.CpuSeconds - Before.CpuSeconds;
 
-    public void Begin() => Before = read?.Invoke() ?? default;
+    public Spell Measured { get; private set; }
 
-    public void End() => After = read?.Invoke() ?? default;
+    /// <summary>Gets the calls of the workloads that do not wait for earlier ones, with <c>--stalls</c>.</summary>
+    public StallLog? Stalls { get; init; }
+
+    public void Begin()
+    {
+        Before = read?.Invoke() ?? default;
+        Measured = Measured with { Began = Stopwatch.GetTimestamp() };
+    }
+
+    public void End()
+    {
+        Measured = Measured with { Ended = Stopwatch.GetTimestamp() };
+        After = read?.Invoke() ?? default;
+    }
 
     /// <summary>Returns figures that depend on the usage, or none if the server's process is unknown.</summary>
     public LoadFigure[] IfKnown(params LoadFigure[] figures) => read is null ? [] : figures;
