@@ -16,7 +16,8 @@ internal static class GarbageLimit
         var kept = Volatile.Read(ref _keptBytes);
         if (GC.GetTotalMemory(forceFullCollection: false) > kept + Math.Max(kept / 4, BytesMax))
         {
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            // The next pages need the memory again. Giving it back to the system would take longer than reading them.
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: true, compacting: true);
             Volatile.Write(ref _keptBytes, GC.GetTotalMemory(forceFullCollection: false));
         }
     }

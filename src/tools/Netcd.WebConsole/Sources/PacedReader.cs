@@ -5,21 +5,24 @@ using Netcd.Inspect.Reading;
 namespace Netcd.WebConsole.Sources;
 
 /// <summary>
-/// Reads from another reader, and reports how much it has read. A long read of a cluster rests twice as long as it
-/// works, so that the cluster's clients do not notice it.
+/// Reads from another reader, and reports how much it has read. A long read of a cluster leaves it alone for at least
+/// half of the time, so that the cluster's clients do not notice it.
 /// </summary>
 internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Task> report) : IStoreReader
 {
-    private const int RestPerWork = 2;
     private const int KeysPerGarbageCheck = 256;
     private const int LargeValueBytes = 16 << 10;
 
     private static readonly TimeSpan FirstStretch = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Stretch = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RestMax = TimeSpan.FromSeconds(1);
 
     private long _read;
     private long _began = Stopwatch.GetTimestamp();
     private TimeSpan _stretch = FirstStretch;
+
+    // The part of this stretch in which the store was working.
+    private TimeSpan _waited;
 
     public string Name => store.Name;
 
@@ -39,10 +42,12 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
     public async IAsyncEnumerable<StoredKey> ReadKeysAsync(
         KeySpan span, long revision, bool withValues, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await foreach (var key in store.ReadKeysAsync(span, revision, withValues, cancellation))
+        await using var keys =
+            store.ReadKeysAsync(span, revision, withValues, cancellation).GetAsyncEnumerator(cancellation);
+        while (await TimedAsync(keys.MoveNextAsync()))
         {
-            Count(key);
-            yield return key;
+            Count(keys.Current);
+            yield return keys.Current;
             if (IsDue)
             {
                 await PauseAsync(rests, cancellation);
@@ -68,6 +73,23 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
     /// <summary>Does nothing, because the source owns the store.</summary>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
+    /// <summary>Returns the rest after a stretch. The console's own work in it has been a rest for the store.</summary>
+    internal static TimeSpan RestAfter(TimeSpan stretch, TimeSpan waited) =>
+        TimeSpan.FromTicks(Math.Clamp((waited - (stretch - waited)).Ticks, 0, RestMax.Ticks));
+
+    private async ValueTask<bool> TimedAsync(ValueTask<bool> next)
+    {
+        if (next.IsCompleted)
+        {
+            return await next;
+        }
+
+        var began = Stopwatch.GetTimestamp();
+        var hasNext = await next;
+        _waited += Stopwatch.GetElapsedTime(began);
+        return hasNext;
+    }
+
     // A file's key index would make each collection slow.
     private void Count(StoredKey key)
     {
@@ -79,13 +101,12 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
 
     private async Task PauseAsync(bool isRest, CancellationToken cancellation)
     {
-        var worked = Stopwatch.GetElapsedTime(_began);
         await report(_read);
         if (isRest)
         {
-            await Task.Delay((worked < FirstStretch ? worked : FirstStretch) * RestPerWork, cancellation);
+            await Task.Delay(RestAfter(Stopwatch.GetElapsedTime(_began), _waited), cancellation);
         }
 
-        (_began, _stretch) = (Stopwatch.GetTimestamp(), Stretch);
+        (_began, _stretch, _waited) = (Stopwatch.GetTimestamp(), Stretch, TimeSpan.Zero);
     }
 }
