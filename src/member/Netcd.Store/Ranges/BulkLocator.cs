@@ -18,29 +18,32 @@ internal static class BulkLocator
 
     /// <param name="view">The view with the records.</param>
     /// <param name="records">Revisions, with main as position and sub as length; replaced by their locations.</param>
-    public static void Locate(BackendView view, Span<RecordLocation> records)
+    /// <param name="names">If not null, it measures each record while that is in the processor's cache.</param>
+    public static void Locate(BackendView view, Span<RecordLocation> records, RangeSelection? names = null)
     {
         if (records is [var only])
         {
             records[0] = RecordLocator.LocateOne(view, new Revision(only.Position, only.Length), only.Checksum);
+            names?.MeasureName(records[0]);
         }
         else if (records.Length >= SortedLookupsMin && !IsAscending(records))
         {
-            LocateSorted(view, records);
+            LocateSorted(view, records, names);
         }
         else if (!records.IsEmpty)
         {
-            LocateInOrder(view, records);
+            LocateInOrder(view, records, names);
         }
     }
 
-    private static void LocateInOrder(BackendView view, Span<RecordLocation> records)
+    private static void LocateInOrder(BackendView view, Span<RecordLocation> records, RangeSelection? names)
     {
         var locator = view.OpenLocator();
         for (var i = 0; i < records.Length; i++)
         {
             var record = records[i];
             locator.Locate(new Revision(record.Position, record.Length), record.Checksum, out records[i]);
+            names?.MeasureName(records[i]);
         }
     }
 
@@ -60,7 +63,7 @@ internal static class BulkLocator
         return true;
     }
 
-    private static void LocateSorted(BackendView view, Span<RecordLocation> records)
+    private static void LocateSorted(BackendView view, Span<RecordLocation> records, RangeSelection? names)
     {
         var order = Pool.Rent<long>(records.Length);
         var positions = Pool.Rent<int>(records.Length);
@@ -78,6 +81,7 @@ internal static class BulkLocator
             {
                 ref var record = ref records[position];
                 locator.Locate(new Revision(record.Position, record.Length), record.Checksum, out record);
+                names?.MeasureName(record);
             }
         }
         finally

@@ -230,9 +230,9 @@ internal static class RangeReader
         var more = false;
         if (view is not null)
         {
-            selection.LocateAll(view);
-            RangeSorter.Sort(selection, query.SortOrder, query.SortTarget);
             more = query.Limit > 0 && selection.KvCount > query.Limit;
+            selection.LocateAll(view, keepsAll: !more);
+            RangeSorter.Sort(selection, query.SortOrder, query.SortTarget);
             if (more)
             {
                 selection.Truncate((int)query.Limit);

@@ -32,10 +32,6 @@ public sealed partial class RangeSelection
     private const int AheadBytesMin = 256;
     private const int AheadBytesMax = 4096;
 
-    // The length of a record without its value follows from its first bytes.
-    private const int HeadsAhead = 8;
-    private const int HeadBytes = 128;
-
     private readonly RangeSelectionPool _pool;
     private readonly Lock _lock = new();
     private RecordLocation[] _records = new RecordLocation[1];
@@ -173,7 +169,10 @@ public sealed partial class RangeSelection
     }
 
     /// <summary>Replaces the revisions added so far with locations.</summary>
-    internal void LocateAll(BackendView view) => BulkLocator.Locate(view, Records);
+    /// <param name="view">The selection's view.</param>
+    /// <param name="keepsAll">Whether all records will be in the answer, so that they can be measured at once.</param>
+    internal void LocateAll(BackendView view, bool keepsAll) =>
+        BulkLocator.Locate(view, Records, names: KeysOnly && keepsAll ? this : null);
 
     /// <exception cref="CorruptionException">A record is damaged.</exception>
     internal void CheckAll()
@@ -196,33 +195,33 @@ public sealed partial class RangeSelection
     {
         Count = count;
         More = more;
-        var total = 0L;
-        for (var i = 0; i < _count; i++)
+        var isMeasured = KvsLengthBytes > 0;
+        foreach (var record in isMeasured ? [] : Records)
         {
-            var length = KeysOnly ? KeysOnlyLength(i) : _records[i].Length;
-            total += ProtoSize.Delimited(KvsField, length);
+            if (KeysOnly)
+            {
+                MeasureName(record);
+            }
+            else
+            {
+                KvsLengthBytes += ProtoSize.Delimited(KvsField, record.Length);
+            }
         }
 
-        KvsLengthBytes = total;
-        RemainingBytes = total;
+        RemainingBytes = KvsLengthBytes;
     }
 
-    // The record is checked when it is copied, and that reads its whole value.
-    private int KeysOnlyLength(int index)
+    /// <summary>Adds the length of a record without its value. The record is checked when it is copied.</summary>
+    internal void MeasureName(RecordLocation record)
     {
         Invariant.Check(_view is not null);
-        if (index + HeadsAhead < _count)
-        {
-            _view.Prefetch(_records[index + HeadsAhead] with { Length = HeadBytes });
-        }
-
         try
         {
-            return KeysOnlyRecord.Of(_view.Read(_records[index])).Length;
+            KvsLengthBytes += ProtoSize.Delimited(KvsField, KeysOnlyRecord.Of(_view.Read(record)).Length);
         }
         catch (ProtoException)
         {
-            StoredAt(index);
+            _view.ReadChecked(record);
             throw;
         }
     }
@@ -233,7 +232,8 @@ public sealed partial class RangeSelection
         while (written < destination.Length && next.Record < _count)
         {
             var rest = destination[written..];
-            var count = FillWholeRecords(view, ref next, rest);
+            var count = next.Offset > 0 || _field != KvsField ? 0
+                : KeysOnly ? FillWholeNames(view, ref next, rest) : FillWholeRecords(view, ref next, rest);
             written += count > 0 ? count : FillPart(view, ref next, rest);
         }
 
@@ -243,11 +243,6 @@ public sealed partial class RangeSelection
     // Nearly all bytes of long answers pass through this loop. Returns 0 if it cannot write the next record.
     private int FillWholeRecords(BackendView view, ref Position position, Span<byte> destination)
     {
-        if (KeysOnly || position.Offset > 0 || _field != KvsField)
-        {
-            return 0;
-        }
-
         var writer = new ProtoWriter(destination);
         var next = position.Record;
         for (; next < _count; next++)
@@ -271,6 +266,36 @@ public sealed partial class RangeSelection
 
         position.Record = next;
         return writer.Position;
+    }
+
+    // The same without values. It leaves records with an unusual order of fields, and damaged ones, to FillPart.
+    private int FillWholeNames(BackendView view, ref Position position, Span<byte> destination)
+    {
+        var writer = new ProtoWriter(destination);
+        var (next, written) = (position.Record, 0);
+        for (; next < _count; next++)
+        {
+            FetchAhead(view, next);
+            var stored = view.Read(_records[next]);
+            if (!StoredKeyValue.TrySplitAtValue(stored, out var before, out var after)
+                || ProtoSize.Delimited(KvsField, before.Length + after.Length) > destination.Length - written)
+            {
+                break;
+            }
+
+            writer.DelimitedHeader(KvsField, before.Length + after.Length);
+            writer.Raw(before);
+            writer.Raw(after);
+            if (Crc32C.Update(0, stored) != _records[next].Checksum)
+            {
+                break;
+            }
+
+            written = writer.Position;
+        }
+
+        position.Record = next;
+        return written;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -20,6 +20,9 @@ internal sealed class GrpcUnaryCall(IDeadlineOwner owner, TimeProvider time) : I
     /// <summary>A copy of the request's metadata, if its message did not follow the headers at once.</summary>
     public MetadataCopy Metadata => _metadata ??= new();
 
+    /// <summary>Whether the metadata is still in the codec's current headers, instead of in that copy.</summary>
+    public bool IsViewed { get; set; }
+
     /// <summary>The timer while the call waits for its message, its turn or its reply.</summary>
     public WheelTimer Deadline { get; } = new(owner);
 

@@ -15,6 +15,7 @@ internal sealed class UnaryCalls(
 {
     private const int PrefixBytes = MessagePrefix.Bytes;
     private const int PooledCallsMax = 256;
+    private const int ViewedCallsMax = 64;
 
     // Longer messages are sent without copying them first.
     private const int CopiedBytesMax = Http2Limits.FrameBytesMax - PrefixBytes;
@@ -28,10 +29,10 @@ internal sealed class UnaryCalls(
     private readonly WriteShare _writes = new(server);
     private readonly KeptRequests _kept = new(server.Limits.KeptRequestBytesMax);
 
-    // The last call, until its handler starts. Its metadata is still in the codec, and is copied only if other headers
-    // arrive before its message.
+    // The last calls, which all had the codec's current headers. The metadata of such a call is copied only if other
+    // headers arrive before its handler starts.
     private readonly ViewMetadata _view = new();
-    private GrpcUnaryCall? _viewed;
+    private readonly List<GrpcUnaryCall> _viewed = [];
 
     // The call whose handler is running, and its reply: a message in progress, an error or a source. Set through
     // IReplySink.
@@ -58,9 +59,14 @@ internal sealed class UnaryCalls(
     {
         var call = _pool.Count > 0 ? _pool.Pop() : new GrpcUnaryCall(driver, server.Time) { Connection = driver };
         call.Begin(method, head, server.Limits.ReceiveBytesMax, server.Due(head, driver.ArrivedAt));
-        KeepMetadata();
+        if (_viewed.Count == ViewedCallsMax)
+        {
+            KeepMetadata();
+        }
+
         _view.Over(headers);
-        _viewed = call;
+        _viewed.Add(call);
+        call.IsViewed = true;
         stream.State = call;
         if (endStream)
         {
@@ -72,15 +78,18 @@ internal sealed class UnaryCalls(
         }
     }
 
-    /// <summary>Copies the metadata of the last call if it is still needed.</summary>
+    /// <summary>Copies the metadata of the last calls if it is still needed.</summary>
     public void KeepMetadata()
     {
-        if (_viewed is not null)
+        foreach (var call in _viewed)
         {
-            _view.CopyTo(_viewed.Metadata);
+            if (TakeView(call))
+            {
+                _view.CopyTo(call.Metadata);
+            }
         }
 
-        _viewed = null;
+        _viewed.Clear();
     }
 
     /// <summary>Processes a part of a request. Returns how many bytes the client may send in its place.</summary>
@@ -304,7 +313,7 @@ internal sealed class UnaryCalls(
     {
         var method = call.Method;
         Invariant.Check(method?.Unary is not null);
-        var head = new CallHead(method, call.Due, _viewed == call ? _view : call.Metadata, peer);
+        var head = new CallHead(method, call.Due, call.IsViewed ? _view : call.Metadata, peer);
         return method.Unary.NeedsShare(head, message);
     }
 
@@ -376,15 +385,11 @@ internal sealed class UnaryCalls(
     }
 
     // Returns whether the call's metadata is in the view. It is not copied afterwards.
-    private bool TakeView(GrpcUnaryCall call)
+    private static bool TakeView(GrpcUnaryCall call)
     {
-        if (_viewed != call)
-        {
-            return false;
-        }
-
-        _viewed = null;
-        return true;
+        var wasViewed = call.IsViewed;
+        call.IsViewed = false;
+        return wasViewed;
     }
 
     private void Observe(

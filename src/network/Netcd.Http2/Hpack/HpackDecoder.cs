@@ -7,7 +7,7 @@ public sealed class HpackDecoder
 {
     private const int InitialCapacityBytes = 4096;
     private const int SizeUpdatesPerBlockMax = 2;
-    private const int RepeatableBytesMax = 16;
+    private const int RepeatableBytesMax = 64;
 
     private readonly DynamicTable _table = new();
 
@@ -17,7 +17,7 @@ public sealed class HpackDecoder
     // Set if the encoder acknowledged a limit below its table size. Its next block must begin with a size update.
     private bool _sizeUpdateDue;
 
-    // The last block if it had only short indexes, which leave the table as it is. Otherwise the length is 0.
+    // The last block if it was short, and has left the table as it was. Otherwise the length is 0.
     private RepeatableBlock _last;
     private int _lastLength;
 
@@ -59,6 +59,7 @@ public sealed class HpackDecoder
             return problem;
         }
 
+        var changesTable = position > 0;
         while (position < block.Length)
         {
             var first = block[position];
@@ -68,6 +69,7 @@ public sealed class HpackDecoder
             }
             else if ((first & 0x40) != 0)
             {
+                changesTable = true;
                 problem = DecodeLiteral(block, ref position, 6, true, headers);
             }
             else if ((first & 0x20) == 0)
@@ -85,7 +87,7 @@ public sealed class HpackDecoder
             }
         }
 
-        if (block.Length <= RepeatableBytesMax && !block.ContainsAnyExceptInRange((byte)0x81, (byte)0xfe))
+        if (block.Length <= RepeatableBytesMax && !changesTable)
         {
             block.CopyTo(_last);
             _lastLength = block.Length;

@@ -59,6 +59,31 @@ public sealed class SealTests
         });
     }
 
+    // One record comes before it, and a buffer has room for all, so that they are copied whole.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void A_list_of_keys_finds_a_flipped_bit_in_any_byte_of_a_record(int limit)
+    {
+        using var store = Filled();
+        var (disk, bytes) = ((SimDisk)store.Disk, Content(store));
+        store.Store.Range(new RangeQuery { Key = [0], RangeEnd = [0] }, out var all);
+        var record = all!.Records[1];
+        all.Release();
+        for (var at = (int)record.Position; at < record.Position + record.Length; at++)
+        {
+            disk.Damage(TestStore.FilePath, at, [(byte)(bytes[at] ^ (1 << (at % 8)))]);
+            RangeSelection? keys = null;
+            Assert.ThrowsAny<CorruptionException>(() =>
+            {
+                store.Store.Range(new RangeQuery { Key = [0], RangeEnd = [0], KeysOnly = true, Limit = limit }, out keys);
+                keys!.Fill(new byte[keys.RemainingBytes]);
+            });
+            keys?.Release();
+            disk.Damage(TestStore.FilePath, at, [bytes[at]]);
+        }
+    }
+
     [Fact]
     public void Any_change_to_a_record_during_a_list_of_keys_is_reported_as_damage()
     {

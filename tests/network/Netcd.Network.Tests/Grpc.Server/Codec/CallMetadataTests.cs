@@ -46,6 +46,34 @@ public sealed class CallMetadataTests
         }
     }
 
+    // More calls wait with the same headers than a connection notes, and answered ones are reused meanwhile.
+    [Fact]
+    public async Task Many_calls_with_the_same_literal_token_keep_it_when_another_follows()
+    {
+        await using var server = await TestServer.StartAsync();
+        await using var client = await RawHttp2.OpenAsync(server);
+        await client.WriteFrameAsync(RawHttp2.Headers, EndHeaders, 1, Inserting("first"));
+        var open = new List<(int Stream, string Token)> { (1, "first") };
+        for (var stream = 3; stream < 900; stream += 2)
+        {
+            var token = $"token {stream / 300}";
+            await client.WriteFrameAsync(RawHttp2.Headers, EndHeaders, stream, [.. Newest[..^1], 0, .. Inserted("token", token)[1..]]);
+            if (stream % 7 == 0)
+            {
+                await AssertTokenAsync(client, stream, token);
+            }
+            else
+            {
+                open.Add((stream, token));
+            }
+        }
+
+        foreach (var (stream, expected) in open)
+        {
+            await AssertTokenAsync(client, stream, expected);
+        }
+    }
+
     [Fact]
     public async Task A_call_without_a_token_does_not_get_the_one_before_it()
     {

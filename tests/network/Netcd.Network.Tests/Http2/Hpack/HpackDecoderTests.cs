@@ -29,6 +29,8 @@ public class HpackDecoderTests
 
     [Theory]
     [InlineData("short indexes",      "82 86 84",    true)]
+    [InlineData("a literal",          "82 04 012f",  true)]
+    [InlineData("a secret literal",   "82 14 012f",  true)]
     [InlineData("nothing",            "",            false)]
     [InlineData("an insertion",       "82 44 012f",  false)]
     [InlineData("a size update",      "20 82",       false)]
@@ -39,6 +41,19 @@ public class HpackDecoderTests
         Assert.False(decoder.IsRepeated(Wire.Hex(hex)));
         decoder.Decode(Wire.Hex(hex), NewHeaders());
         Assert.True(isRepeated == decoder.IsRepeated(Wire.Hex(hex)), name);
+    }
+
+    [Theory]
+    [InlineData(62, true)]
+    [InlineData(63, false)]
+    public void Only_a_short_block_counts_as_repeated(int pathBytes, bool isRepeated)
+    {
+        var decoder = new HpackDecoder();
+        byte[] block = [0x04, (byte)pathBytes, .. Enumerable.Repeat((byte)'/', pathBytes)];
+        Assert.Null(decoder.Decode(block, NewHeaders()));
+
+        Assert.Equal(isRepeated, decoder.IsRepeated(block));
+        Assert.False(decoder.IsRepeated([.. block[..^1], (byte)'a']));
     }
 
     [Fact]
