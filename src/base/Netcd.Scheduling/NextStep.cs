@@ -23,4 +23,7 @@ public readonly record struct NextStep(NextStepKind Kind, TimeSpan Time)
 
     /// <summary>Leaves the processor to others. Only <see cref="ILoopDriver.Join"/> ends the pause early.</summary>
     public static NextStep Pause(TimeSpan time) => new(NextStepKind.Pause, time);
+
+    /// <summary>The next step waits for the disk, after a pause that may be zero.</summary>
+    public static NextStep DiskAfter(TimeSpan pause) => pause > TimeSpan.Zero ? Pause(pause) : Disk;
 }

@@ -76,7 +76,7 @@ internal static class PeerLimits
     /// <summary>
     /// Size of the pieces in which a received snapshot is written to disk; there are two at once.
     /// </summary>
-    public static int ReceivedPieceBytes => Knob.Of(1024 * 1024, least: 4096);
+    public static int ReceivedPieceBytes => Knob.Of(256 * 1024, least: 4096);
 
     /// <summary>
     /// Requests with a snapshot that are handled at once. One of them is receiving. Others may still be syncing, or

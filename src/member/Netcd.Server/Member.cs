@@ -438,7 +438,7 @@ public sealed class Member : IMember, IDisposable
             : null;
         var logWriter = new LogWriter(
             _boot.Log, _core.Status, snapshots.SaveLeaders, outbox, _housekeeper.PrepareLog, options.Time,
-            Metrics.LogSyncSeconds, options.Log);
+            Metrics.LogSyncSeconds, options.Backend.LogSyncs, options.Log);
         _boot.Storage.Source = new LogFetcher(
             _logReader,
             new EntryReader(options.Disk, _core.Layout.Wal),

@@ -8,15 +8,17 @@ namespace Netcd.Simulation.Checks;
 /// <summary>What a member holds stays within its limits, and is given back when the clients are gone.</summary>
 internal sealed class Bounds(World world)
 {
-    /// <summary>Whether a member holds nothing for requests: no proposal, watcher, stream or state of the database.</summary>
+    /// <summary>Whether a member holds nothing for requests: no proposal, watcher, stream or state of the database. And no job would yield to a sync.</summary>
     public static bool IsAtRest(MemberRun run) => run.Member is
     {
         ProposalsPending: 0, Watchers.StreamCount: 0, Watchers.WatcherCount: 0, Store.Backend.OpenReadTransactions: <= 1,
+        Store.Backend.Options.LogSyncs.IsSyncing: false,
     };
 
     public static string DescribeUse(MemberRun run) =>
         $"{run.Machine.Name} still has {run.Member.ProposalsPending} proposals, {run.Member.Watchers.StreamCount} watch streams, "
-        + $"{run.Member.Watchers.WatcherCount} watchers and {run.Member.Store.Backend.OpenReadTransactions} states of its database\n";
+        + $"{run.Member.Watchers.WatcherCount} watchers and {run.Member.Store.Backend.OpenReadTransactions} states of its database"
+        + (run.Member.Store.Backend.Options.LogSyncs.IsSyncing ? ", and a sync that has not ended\n" : "\n");
 
     /// <summary>The space that deleted segments of the log still take.</summary>
     public static long UnfreedLogBytes(MemberRun run) => run.Disk.UnfreedBytes("/data/member/wal");

@@ -65,6 +65,7 @@ internal sealed class MemberChecks(World world, Prng prng)
         {
             Audit(run);
             _agreement.CompareHash(run);
+            world.Tally.Add(RareStates.YieldingJobs, run.Member.Store.Backend.Options.LogSyncs.Rests > 0 ? 1 : 0);
         }
 
         _crashStates.Write();

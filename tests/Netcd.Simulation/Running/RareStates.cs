@@ -23,11 +23,12 @@ internal static class RareStates
     public const string SnapshotInQuarantine = "snapshots that arrive in quarantine";
     public const string FailedDiskRestart = "restarts after a failure of the disk";
     public const string SteadyFaults = "faults that do not change";
+    public const string YieldingJobs = "members whose jobs have yielded to the log";
 
     private static readonly string[] Required =
     [
         SoundAgain, SecondDamage, LongLife, OneSoundMember, DamagedOnlyVoter, UncheckedMajority, TwoInQuarantine, LeaderInQuarantine,
-        ChangeInQuarantine, SnapshotInQuarantine, FailedDiskRestart, SteadyFaults,
+        ChangeInQuarantine, SnapshotInQuarantine, FailedDiskRestart, SteadyFaults, YieldingJobs,
         "repairs", "crashes planned in a repair", "unreadable blocks of databases", "damages beneath the cache", "flipped bits without checksums",
         "damaged old segments", "damaged last segments", "damaged snapshot files", "damaged lengths", "lost sectors", "checked votes after damage",
         "starts from a checkpoint during a compaction", "checkpoints spoiled", "entries that failed halfway", "voters on an empty disk",

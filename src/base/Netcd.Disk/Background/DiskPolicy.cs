@@ -4,8 +4,8 @@ namespace Netcd.Disk.Background;
 
 /// <summary>
 /// Decides when a member's background work pauses and when it hurries. Every put waits for a sync of the log, and that
-/// sync waits behind whatever else the disk has been given. So background work goes in small steps, with pauses. It
-/// hurries only if somebody waits for it, if it falls behind, or if the disk is short of space.
+/// sync waits behind whatever else the disk has been given. So background work goes in small steps, and rests when
+/// the syncs get slower. It hurries if somebody waits for it, if it falls behind, or if the disk is short of space.
 /// See docs/adr/0023-background-disk-work-yields-to-the-log.md.
 /// </summary>
 public static class DiskPolicy
@@ -13,11 +13,11 @@ public static class DiskPolicy
     /// <summary>A checkpoint gives up with less free space, so that the log can still begin a segment.</summary>
     public const long CheckpointReserveBytes = 128 << 20;
 
-    /// <summary>A long new file goes to the disk in pieces of this size.</summary>
-    public const int StreamPieceBytes = 1 << 20;
+    /// <summary>A long new file goes to the disk in pieces of this size. A sync may wait for one.</summary>
+    public const int StreamPieceBytes = 256 << 10;
 
     /// <summary>This much of such a file may be in flight, so that its writer goes on during another sync.</summary>
-    public const int StreamAheadBytes = 6 * StreamPieceBytes;
+    public const int StreamAheadBytes = 6 << 20;
 
     /// <summary>
     /// The pause between steps that free the old file of an automatic defragmentation, which makes 10 MB a second.
@@ -26,8 +26,17 @@ public static class DiskPolicy
     /// </summary>
     public static readonly TimeSpan FreeingPause = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>The pause between two blocks of a checkpoint.</summary>
-    public static readonly TimeSpan CheckpointBlockPause = TimeSpan.FromMilliseconds(1);
+    /// <summary>After this time without a sync of the log, nobody writes, and jobs may use the whole disk.</summary>
+    internal static readonly TimeSpan LogIdleAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>A job that yields stands still for a trial, to see how quick the syncs are without it.</summary>
+    internal static readonly TimeSpan TrialRest = TimeSpan.FromMilliseconds(100);
+
+    // A job takes this many times a sync's delay for each MiB. With 2, the p99 of puts beside it is a fifth longer.
+    private const int TimePerDelay = 4;
+
+    // But it always moves 116 MB a second if it can. Go's etcd sends a database about that fast.
+    private static readonly TimeSpan PieceTimeMax = TimeSpan.FromMilliseconds(9);
 
     // The disk is short of space with less than this free, because the log and the database must be able to grow.
     private const long ReserveBytes = 1L << 30;
@@ -48,6 +57,11 @@ public static class DiskPolicy
 
     /// <summary>The scan that checks a checkpoint reads this much between two pauses.</summary>
     public static int ScrubStepBytes => Knob.Of(1 << 20, least: 1, "DeferredScanStepBytes");
+
+    /// <summary>A job makes a trial each time that it has rested for this long.</summary>
+    internal static TimeSpan TrialInterval => TimeSpan.FromMilliseconds(Knob.Of(1000, least: 100));
+
+    private static int PacedPieceBytes => Knob.Of(1 << 20, least: 16 << 10);
 
     /// <summary>
     /// A compaction changes thousands of pages all over the file. After this many writes, a backend commit waits until
@@ -81,6 +95,10 @@ public static class DiskPolicy
     public static bool HasRoomForScratch(IDisk disk, string directory, long bytes) =>
         HasFree(disk, directory, bytes + Knob.Of(ReserveBytes, least: 0, "ScratchReserveBytes"));
 
+    /// <summary>The pause between two blocks of a checkpoint, which limits it to 130 MB/s beside the log.</summary>
+    public static TimeSpan CheckpointBlockPause(LogSyncs syncs) =>
+        syncs.Read(syncs.Time.GetTimestamp()).IsInUse ? TimeSpan.FromMilliseconds(1) : TimeSpan.Zero;
+
     /// <summary>The rest after a checkpoint, so that checkpoints take at most a hundredth of a processor.</summary>
     public static TimeSpan CheckpointRest(TimeSpan work) => TimeSpan.FromTicks(100 * work.Ticks);
 
@@ -88,6 +106,17 @@ public static class DiskPolicy
     /// The pause after a step of a scrub, which so takes at most a quarter of the time, and reads at most 100 MB/s.
     /// </summary>
     public static TimeSpan ScanPause(TimeSpan work) => TimeSpan.FromTicks(Math.Max(ScanPauseMin.Ticks, 3 * work.Ticks));
+
+    /// <summary>
+    /// The least time that a job takes for these bytes, from how much slower than usual the log's syncs are. Syncs vary
+    /// by a quarter without any job.
+    /// </summary>
+    internal static TimeSpan TimeFor(long bytes, TimeSpan recentSync, TimeSpan usualSync)
+    {
+        var delay = recentSync - (1.25 * usualSync);
+        var pieceTicks = Math.Clamp(TimePerDelay * delay.Ticks, 0, PieceTimeMax.Ticks);
+        return TimeSpan.FromTicks(pieceTicks * bytes / PacedPieceBytes);
+    }
 
     // A disk that cannot report its free space counts as full.
     private static bool HasFree(IDisk disk, string directory, long bytes)

@@ -27,6 +27,10 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
     private SharedBytes? _body;
     private bool _isDone;
 
+    // Used only by the pump: the bytes since it last asked whether to rest, and the timer that ends a rest.
+    private int _unpacedBytes;
+    private ITimer? _rest;
+
     /// <summary>Whether the client has gone.</summary>
     protected bool IsClosed => Volatile.Read(ref _isClosed);
 
@@ -64,6 +68,9 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
     /// Creates the next message and passes it to <see cref="Offer"/>. Returns false if the call was finished instead.
     /// </summary>
     protected abstract bool TryMakeNext();
+
+    /// <summary>Counts bytes that were sent, and returns how long the next message must wait.</summary>
+    protected virtual TimeSpan RestAfter(int bytes) => TimeSpan.Zero;
 
     /// <summary>Releases the resources of the pump. Called once.</summary>
     protected abstract void Release();
@@ -125,6 +132,13 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
                 return true;
             }
 
+            if (_body is null && RestAfter(_unpacedBytes) is { Ticks: > 0 } rest)
+            {
+                _rest?.Dispose();
+                (_unpacedBytes, _rest) = (0, Api.Time.CreateTimer(_ => Start(), null, rest, Timeout.InfiniteTimeSpan));
+                return false;
+            }
+
             if (_body is null && !TryMakeNextOrFail())
             {
                 _isDone = true;
@@ -139,6 +153,7 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
                 return false;
             }
 
+            _unpacedBytes = _body.Length;
             bytes += _body.Length;
             _body.Release();
             _body = null;
@@ -162,6 +177,7 @@ internal abstract class PumpedCall(ApiStreamMethod method, StreamOut output, Mes
 
     private void LetGo()
     {
+        _rest?.Dispose();
         _body?.Release();
         _body = null;
         Release();

@@ -123,6 +123,8 @@ internal sealed class SnapshotCall : PumpedCall
         return false;
     }
 
+    protected override TimeSpan RestAfter(int bytes) => _snapshot?.Pace.After(bytes) ?? TimeSpan.Zero;
+
     protected override void Release()
     {
         _snapshot?.Dispose();

@@ -15,7 +15,7 @@ internal static class ImageWriter
         // walk through a scattered file reads up to three times its size.
         var steps = 4 * (1 + (image.LengthBytes / DatabaseImage.ImageCheckStepBytes));
         var held = new byte[Math.Min(image.LengthBytes, steps)];
-        var (pace, end) = (new Pace(time), image.LengthBytes - held.Length);
+        var end = image.LengthBytes - held.Length;
         var piece = Pool.Rent<byte>(PeerLimits.SnapshotPieceBytes);
         try
         {
@@ -47,7 +47,7 @@ internal static class ImageWriter
         {
             await (bytes.IsEmpty ? default : stream.WriteAsync(bytes, stop));
             watch.OnProgress(PeerLimits.SnapshotStallTimeout);
-            await pace.RestAsync(stop);
+            await Task.Delay(image.Pace.After(bytes.Length), time, stop);
         }
     }
 }

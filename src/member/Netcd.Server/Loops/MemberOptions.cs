@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Records;
+using Netcd.Disk.Background;
 using Netcd.Scheduling;
 using Netcd.Server.Loops.Peers;
 using Netcd.State.Directory.Boot;
@@ -148,6 +149,7 @@ public sealed record MemberOptions : DirectoryOptions
             Backend = Backend with
             {
                 Runtime = Runtime,
+                LogSyncs = new LogSyncs(Time),
                 CommitPhases = new PhaseTimer(
                     Time, metrics.CommitRebalanceSeconds, metrics.CommitSpillSeconds, metrics.CommitWriteSeconds),
             },

@@ -99,7 +99,8 @@ internal sealed class Checkpointer : ILoop, IDisposable
         var state = _store.State;
         if (_writing.IsWriting)
         {
-            return _writing.Continue() ? NextStep.Pause(DiskPolicy.CheckpointBlockPause) : NextStep.Disk;
+            return NextStep.DiskAfter(
+                _writing.Continue() ? DiskPolicy.CheckpointBlockPause(state.Backend.Options.LogSyncs) : TimeSpan.Zero);
         }
 
         return _cleaner.TryClean(state) || _writing.TryBegin(state, isLast: false)

@@ -162,7 +162,7 @@ public sealed partial class Backend
     internal DatabaseImage OpenImage(SlowReaders? readers, bool mayEnd)
     {
         Invariant.Check(!_writeGate.IsHeldByCurrentThread, $"image inside a write section");
-        return new DatabaseImage(CommitAndAcquire(), readers, mayEnd, _options.Damage);
+        return new DatabaseImage(CommitAndAcquire(), readers, mayEnd, _options);
     }
 
     /// <summary>

@@ -25,12 +25,12 @@ public sealed partial class Backend
     /// Rewrites the file densely, after the defragmentations that were requested earlier. After a failure the old file
     /// stays in use, and the temporary one is deleted.
     /// </summary>
-    /// <param name="freesSlowly">Whether the old file may take minutes to go, as long as the disk has room.</param>
+    /// <param name="isAutomatic">Whether nobody waits, so that the copy yields, and the old file goes slowly.</param>
     /// <exception cref="IOException">The disk failed or is full; nothing changed.</exception>
     /// <exception cref="ObjectDisposedException">The backend was retired before the end.</exception>
-    public Task DefragmentAsync(bool freesSlowly = false)
+    public Task DefragmentAsync(bool isAutomatic = false)
     {
-        var job = new DefragmentJob(this, freesSlowly);
+        var job = new DefragmentJob(this, isAutomatic);
         Invariant.Check(_defragmentLane.TryRun(job), $"a lane without a limit is full");
         return job.Finished;
     }
@@ -38,7 +38,7 @@ public sealed partial class Backend
     /// <summary>Runs the steps of <see cref="DefragmentAsync"/> on this thread. No other may be in progress.</summary>
     public void Defragment()
     {
-        var job = new DefragmentJob(this, freesSlowly: false);
+        var job = new DefragmentJob(this, isAutomatic: false);
         while (job.Step().Kind != NextStepKind.Ended)
         {
             // The job never pauses.

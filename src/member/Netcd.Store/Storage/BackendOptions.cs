@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Metrics;
+using Netcd.Disk.Background;
 using Netcd.Scheduling;
 using Netcd.Store.Checksums;
 
@@ -52,6 +53,9 @@ public sealed record BackendOptions
 
     /// <summary>Runs the store's background loop, and long work such as a defragmentation.</summary>
     public IRuntime Runtime { get; init; } = ThreadRuntime.Shared;
+
+    /// <summary>The syncs of the member's log, to which long jobs yield.</summary>
+    public LogSyncs LogSyncs { get; init; } = LogSyncs.WithoutLog();
 
     /// <summary>Is told of damage; null if it is only thrown.</summary>
     public IDamageSink? Damage { get; init; }

@@ -1,6 +1,7 @@
 using Netcd.Base;
 using Netcd.Base.Buffers;
 using Netcd.Base.TestBuilds;
+using Netcd.Disk.Background;
 using Netcd.Store.Checksums;
 using Netcd.Store.Readers;
 using Netcd.Store.Schema;
@@ -42,11 +43,12 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
     /// <param name="view">The state to send; the image takes over the caller's reference.</param>
     /// <param name="readers">Where the image is registered while it is read; null if it may keep its pages.</param>
     /// <param name="mayEnd">Whether the image may fail for lack of space.</param>
-    /// <param name="sink">Is told of damage.</param>
-    internal DatabaseImage(BackendView view, SlowReaders? readers, bool mayEnd, IDamageSink? sink)
+    /// <param name="options">The backend's options.</param>
+    internal DatabaseImage(BackendView view, SlowReaders? readers, bool mayEnd, BackendOptions options)
     {
-        _sink = sink;
-        _check = new SealCheck(known: null, locates: sink?.GoesOn == true)
+        _sink = options.Damage;
+        Pace = new BackgroundPace(options.LogSyncs);
+        _check = new SealCheck(known: null, locates: _sink?.GoesOn == true)
             .Begin(view.Pages.Transaction, view.Pages.Seal);
         _view = view;
         _readers = readers;
@@ -58,6 +60,9 @@ public sealed class DatabaseImage : IDisposable, ISlowReader
 
     /// <summary>Length of the stream in bytes, without a hash at the end.</summary>
     public long LengthBytes { get; }
+
+    /// <summary>Tells the sender when to rest. The receiver may write to the disk that has this log.</summary>
+    public BackgroundPace Pace { get; }
 
     /// <summary>Index of the last entry whose effects are in the image.</summary>
     public LogIndex ConsistentIndex { get; }

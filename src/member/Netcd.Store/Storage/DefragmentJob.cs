@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Bbolt;
+using Netcd.Disk.Background;
 using Netcd.Scheduling;
 
 namespace Netcd.Store.Storage;
@@ -11,11 +12,12 @@ namespace Netcd.Store.Storage;
 /// Changes made in the meantime are copied afterwards, in rounds. Only the last and smallest round delays commits, and
 /// it does not delay writers. The new file then takes the old one's name.
 /// </summary>
-internal sealed class DefragmentJob(Backend backend, bool freesSlowly) : ILoop
+internal sealed class DefragmentJob(Backend backend, bool isAutomatic) : ILoop
 {
     // Held for a step, and by whoever cancels the job. Guards all fields.
     private readonly Lock _step = new();
     private readonly Completion<bool> _finished = new();
+    private readonly BackgroundPace _pace = new(backend.Options.LogSyncs);
     private Stage _stage;
     private ExceptionDispatchInfo? _failure;
 
@@ -62,7 +64,11 @@ internal sealed class DefragmentJob(Backend backend, bool freesSlowly) : ILoop
                 }
             }
 
-            return _stage == Stage.Ended ? NextStep.Ended : NextStep.Disk;
+            // The later rounds must catch up with the writers.
+            var yields = isAutomatic && _stage == Stage.Copy && _round == 0;
+            return _stage == Stage.Ended
+                ? NextStep.Ended
+                : NextStep.DiskAfter(yields ? _pace.After(DiskPolicy.DefragmentPieceBytes) : TimeSpan.Zero);
         }
     }
 
@@ -105,7 +111,7 @@ internal sealed class DefragmentJob(Backend backend, bool freesSlowly) : ILoop
             default:
                 var replaced = backend.SwapTo(_copy, _copier, _temporary);
                 (_temporary, _copy) = (null, null);
-                backend.Free(replaced, freesSlowly);
+                backend.Free(replaced, isAutomatic);
                 backend.ForgetDefragmentation(this, temporary: null);
                 _finished.TrySetResult(true);
                 return Stage.Ended;

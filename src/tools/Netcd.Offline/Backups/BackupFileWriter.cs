@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using Netcd.Base;
 using Netcd.Base.TestBuilds;
 using Netcd.Disk;
+using Netcd.Disk.Background;
 
 namespace Netcd.Offline.Backups;
 
@@ -29,7 +30,7 @@ public sealed class BackupFileWriter : IAsyncDisposable
     // and more than three are no faster.
     private const int UncachedWriters = 3;
 
-    // Another file's sync took 13 ms beside two of them, and 23 ms up to a second beside three.
+    // Beside two writers of 1 MiB, another file's sync has waited for seconds. With DiskPolicy's pieces it took 8 ms.
     private const int SharedWriters = 2;
 
     // Enough blocks to keep all threads busy.
@@ -37,7 +38,7 @@ public sealed class BackupFileWriter : IAsyncDisposable
 
     private readonly IDiskFile _file;
     private readonly TrailingHash? _hash;
-    private readonly int _blockBytes = Knob.Of(256, least: 1, name: "BackupBlockPages") * BlockMemory.BlockBytes;
+    private readonly int _blockBytes;
     private readonly Channel<Block> _free = Channel.CreateBounded<Block>(Blocks);
     private readonly WorkQueue<Block> _toHash = new();
     private readonly WorkQueue<Block> _toWrite = new();
@@ -57,6 +58,8 @@ public sealed class BackupFileWriter : IAsyncDisposable
     public BackupFileWriter(IDiskFile file, bool isUncached, bool isHashed, int trailerBytes, bool sharesDisk = false)
     {
         var writers = !isUncached ? 1 : sharesDisk ? SharedWriters : UncachedWriters;
+        var pages = (sharesDisk ? DiskPolicy.StreamPieceBytes : 1 << 20) / BlockMemory.BlockBytes;
+        _blockBytes = Math.Min(pages, Knob.Of(256, least: 1, name: "BackupBlockPages")) * BlockMemory.BlockBytes;
         _file = file;
         _hash = isHashed ? new TrailingHash(trailerBytes) : null;
         for (var i = 0; i < Blocks; i++)

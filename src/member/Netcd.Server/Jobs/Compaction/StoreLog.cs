@@ -33,13 +33,13 @@ internal sealed class StoreLog(IMemberLog? log, MvccStore store)
     }
 
     /// <summary>Defragments the database, and logs how much space that frees.</summary>
-    internal async Task DefragmentAsync(string path, TimeProvider time, bool freesSlowly = false)
+    internal async Task DefragmentAsync(string path, TimeProvider time, bool isAutomatic = false)
     {
         var backend = store.Backend;
         var (size, inUse) = (backend.SizeBytes, backend.SizeInUseBytes);
         log?.Log(RaftLogLevel.Information, "defragmenting", [("path", path), .. Sizes(size, inUse)]);
         var began = time.GetTimestamp();
-        await backend.DefragmentAsync(freesSlowly);
+        await backend.DefragmentAsync(isAutomatic);
         log?.Log(
             RaftLogLevel.Information,
             "finished defragmenting directory",

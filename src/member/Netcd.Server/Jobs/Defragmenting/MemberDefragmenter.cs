@@ -160,7 +160,7 @@ public sealed class MemberDefragmenter
         try
         {
             await new StoreLog(_core.Options.Log, _store)
-                .DefragmentAsync(_core.Layout.Database, time, freesSlowly: true);
+                .DefragmentAsync(_core.Layout.Database, time, isAutomatic: true);
             took = time.GetElapsedTime(began);
         }
         catch (Exception problem)

@@ -87,7 +87,13 @@ internal sealed class LogLoop : ILoop
             }
         }
 
-        return _work.FindIndex(_next, static append => append?.MustSync != false) >= 0 ? NextStep.Disk : NextStep.Again;
+        var first = _work.FindIndex(_next, static append => append?.MustSync != false);
+        if (first >= 0 && _work[first] is not null)
+        {
+            _writer.ExpectSync();
+        }
+
+        return first >= 0 ? NextStep.Disk : NextStep.Again;
     }
 
     private int Write()

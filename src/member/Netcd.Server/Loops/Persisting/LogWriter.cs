@@ -2,6 +2,7 @@ using Netcd.Base;
 using Netcd.Base.Metrics;
 using Netcd.Base.Records;
 using Netcd.Base.TestBuilds;
+using Netcd.Disk.Background;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
 using Netcd.Server.Loops.Peers;
@@ -22,6 +23,7 @@ internal sealed class LogWriter(
     Action prepareLog,
     TimeProvider time,
     Histogram syncSeconds,
+    LogSyncs syncs,
     IMemberLog? lines = null)
 {
     // If a batch has more bytes than this, it is written before more is added. This limits the write buffer.
@@ -37,6 +39,9 @@ internal sealed class LogWriter(
 
     /// <summary>Whether <see cref="Flush"/> has something to write.</summary>
     internal bool HasUnwrittenState => _state is not null;
+
+    /// <summary>Notes that the next write will sync, so that the wait for its step counts as part of that.</summary>
+    internal void ExpectSync() => syncs.Begin();
 
     /// <summary>Writes one batch from the beginning of the appends, and returns how many it has.</summary>
     /// <param name="appends">Consecutive appends.</param>
@@ -68,6 +73,7 @@ internal sealed class LogWriter(
     {
         AppendState();
         var began = time.GetTimestamp();
+        syncs.Begin();
         if (syncsCommit)
         {
             log.Sync();
@@ -77,6 +83,7 @@ internal sealed class LogWriter(
             log.Persist();
         }
 
+        syncs.End();
         var took = time.GetElapsedTime(began);
         syncSeconds.Observe(took.TotalSeconds);
         if (took > MemberLimits.SlowSync)

@@ -4,6 +4,7 @@ using Netcd.Api.Tests.Support;
 using Netcd.Base;
 using Netcd.Grpc;
 using Netcd.Proto.EtcdServer;
+using Netcd.TestKit;
 using Action = Netcd.Proto.EtcdServer.AlarmRequest.Types.AlarmAction;
 
 namespace Netcd.Api.Tests.Maintenance;
@@ -144,6 +145,45 @@ public sealed class MaintenanceMethodTests
         Assert.InRange(file.Count, 200_000, int.MaxValue);
         Assert.Equal(SHA256.HashData(file.ToArray()), chunk.Blob.ToByteArray());
         Assert.Equal(Status.OK, await stream.End);
+        stream.Close(StreamCloseReason.Finished);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_backup_rests_while_a_sync_of_the_log_is_slow_and_then_ends(bool isCanceled)
+    {
+        using var api = await TestApi.StartAsync();
+        await api.PutAsync("large", new string('v', 1_000_000));
+        var (backend, stream) = (api.Member.Store.Backend, api.Open("/etcdserverpb.Maintenance/Snapshot"));
+        backend.Options.LogSyncs.Begin();
+        api.Time.Advance(TimeSpan.FromMilliseconds(50));
+        stream.Room(int.MaxValue);
+        stream.Send(new SnapshotRequest());
+        await Eventually.TrueAsync(() => backend.Options.LogSyncs.Rests > 0);
+        Assert.False(stream.HasEnded);
+        if (isCanceled)
+        {
+            stream.Close();
+            await api.PutAsync("a", "1");
+            backend.Commit();
+            await Eventually.TrueAsync(() => backend.OpenReadTransactions <= 1);
+            return;
+        }
+
+        await Eventually.TrueAsync(() =>
+        {
+            api.Time.Advance(TimeSpan.FromMilliseconds(1));
+            return stream.HasEnded;
+        });
+        var file = new List<byte>();
+        while (stream.HasMessage)
+        {
+            file.AddRange((await stream.NextAsync(SnapshotResponse.Parser)).Blob.Span);
+        }
+
+        Assert.Equal(Status.OK, await stream.End);
+        Assert.Equal(SHA256.HashData([.. file[..^32]]), file[^32..]);
         stream.Close(StreamCloseReason.Finished);
     }
 

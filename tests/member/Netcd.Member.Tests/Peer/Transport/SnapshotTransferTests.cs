@@ -16,6 +16,7 @@ public sealed class SnapshotTransferTests : IDisposable
 {
     private const int AttemptsMax = 20;
 
+    private readonly ManualTime _logTime = new();
     private readonly Backend _backend;
 
     public SnapshotTransferTests()
@@ -23,7 +24,7 @@ public sealed class SnapshotTransferTests : IDisposable
         var disk = new SimDisk();
         disk.CreateDirectory("/snap");
         _backend = Backend.Open(
-            disk, "/snap/db", new BackendOptions(), failure => throw new InvalidOperationException("fatal", failure));
+            disk, "/snap/db", new BackendOptions { LogSyncs = new(_logTime) }, failure => throw new InvalidOperationException("fatal", failure));
         using (_backend.EnterWrite())
         {
             for (var i = 0; i < 40; i++)
@@ -37,9 +38,17 @@ public sealed class SnapshotTransferTests : IDisposable
 
     public void Dispose() => _backend.Dispose();
 
-    [Fact]
-    public async Task Message_and_database_arrive_whole()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Message_and_database_arrive_whole(bool isLogSlow)
     {
+        if (isLogSlow)
+        {
+            _backend.Options.LogSyncs.Begin();
+            _logTime.Advance(TimeSpan.FromMilliseconds(50));
+        }
+
         await using var a = await TestPeer.StartAsync(1);
         await using var b = await TestPeer.StartAsync(2);
         a.Add(b);
@@ -58,6 +67,7 @@ public sealed class SnapshotTransferTests : IDisposable
         Assert.True(received is { IsComplete: true, IsDisposed: true });
         Assert.Equal(expected, received.Bytes);
         Assert.True(expected.Length > 4_000_000);
+        Assert.Equal(isLogSlow, _backend.Options.LogSyncs.Rests > 0);
         Assert.False(a.Host.SnapshotReports.Reader.TryRead(out _));
     }
 

@@ -182,7 +182,7 @@ public sealed class RaftLoopTests : IApplier, IRaftObserver, IChangeRules, IDisp
         var retention = new LogRetention(storage, _log, loopOptions, _ => { });
         var status = new MemberStatus();
         var writer = new LogWriter(
-            _log, status, SaveSnapshot, outbox, () => { }, new ManualTime(), metrics.LogSyncSeconds);
+            _log, status, SaveSnapshot, outbox, () => { }, new ManualTime(), metrics.LogSyncSeconds, new(new ManualTime()));
         var links = new RaftLinks(
             _inbox, status, pending, new PeerIntake(), outbox, this, this, this,
             () => _logBytesAtFlush.Add(_log.Offset));

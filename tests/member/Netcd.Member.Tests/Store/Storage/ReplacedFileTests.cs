@@ -22,7 +22,8 @@ public sealed class ReplacedFileTests : IDisposable
 
     public ReplacedFileTests()
     {
-        var options = new BackendOptions { Runtime = new SimProcess(_scheduler, "store") };
+        var process = new SimProcess(_scheduler, "store");
+        var options = new BackendOptions { Runtime = process, LogSyncs = new(process.Time) };
         _backend = Backend.Open(_disk, _directory.File("db"), options, failure => Assert.Fail($"{failure}"));
         _store = MvccStore.Open(_backend, lessor: null, new StoreOptions());
         for (var i = 0; i < Values; i++)
@@ -113,11 +114,29 @@ public sealed class ReplacedFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_an_automatic_copy_yields_to_a_slow_log(bool isAutomatic)
+    {
+        var (hash, syncs) = (_backend.Hash(), _backend.Options.LogSyncs);
+        syncs.Begin();
+        _scheduler.RunFor(TimeSpan.FromMilliseconds(50));
+        var finished = _backend.DefragmentAsync(isAutomatic);
+        _scheduler.RunFor(TimeSpan.FromMilliseconds(60));
+        Assert.Equal(isAutomatic, syncs.Rests > 0);
+        Assert.Equal(!isAutomatic, finished.IsCompleted);
+
+        _scheduler.RunFor(TimeSpan.FromSeconds(5));
+        await finished;
+        Assert.Equal(hash, _backend.Hash());
+    }
+
+    [Theory]
     [InlineData(true,  0L,   true)]
     [InlineData(true,  -1L,  false)]
     [InlineData(true,  null, false)]
     [InlineData(false, 0L,   false)]
-    public async Task The_steps_pause_only_on_request_and_while_the_disk_has_room(bool freesSlowly, long? laterSurplus, bool keepsPausing)
+    public async Task The_steps_pause_only_on_request_and_while_the_disk_has_room(bool isAutomatic, long? laterSurplus, bool keepsPausing)
     {
         List<double> steps = [];
         _disk.Shrinking = _ =>
@@ -125,11 +144,11 @@ public sealed class ReplacedFileTests : IDisposable
             steps.Add(_scheduler.Now.TotalMilliseconds);
             _disk.Room = (1L << 30) + (2 * _backend.SizeBytes) + (steps.Count == 1 ? 0 : laterSurplus);
         };
-        var finished = _backend.DefragmentAsync(freesSlowly);
+        var finished = _backend.DefragmentAsync(isAutomatic);
         _scheduler.RunFor(TimeSpan.FromSeconds(5));
         await finished;
 
-        Assert.Equal(freesSlowly ? 400 : 0, steps[1] - steps[0]);
+        Assert.Equal(isAutomatic ? 400 : 0, steps[1] - steps[0]);
         Assert.Equal(keepsPausing ? 400 : 0, steps[2] - steps[1]);
         Assert.Equal(1, _disk.OpenFiles);
     }
@@ -142,7 +161,7 @@ public sealed class ReplacedFileTests : IDisposable
     {
         var (steps, hash, first) = (0L, _backend.Hash(), StepsOfFile());
         _disk.Shrinking = _ => steps++;
-        var finished = _backend.DefragmentAsync(freesSlowly: true);
+        var finished = _backend.DefragmentAsync(isAutomatic: true);
         _scheduler.RunFor(TimeSpan.FromMilliseconds(100));
         await finished;
 

@@ -1,0 +1,74 @@
+namespace Netcd.Disk.Background;
+
+/// <summary>
+/// Slows one long job down while the log's syncs take longer than before the job. Without syncs, the job never rests.
+/// <see cref="DiskPolicy"/> has the rule and its limits. Used by one thread at a time.
+/// </summary>
+/// <remarks>
+/// The disk may have become slower for another reason, and then resting helps nobody. So a job that keeps resting
+/// sometimes stands still for a trial. What the syncs take during a trial counts as usual until the next one.
+/// </remarks>
+public sealed class BackgroundPace
+{
+    // A timer may be this late. The job may make up for that.
+    private static readonly TimeSpan TimerSlack = TimeSpan.FromMilliseconds(4);
+
+    private readonly LogSyncs _syncs;
+    private readonly long _began;
+    private readonly TimeSpan _usualBefore;
+    private TimeSpan _usual;
+
+    // The syncs at the beginning of the trial that is in progress.
+    private SyncTimes? _trial;
+    private TimeSpan _restedSinceTrial;
+
+    // Counted from the job's beginning: when it may go on, and when its last trial began.
+    private TimeSpan _due;
+    private TimeSpan _tried;
+
+    public BackgroundPace(LogSyncs syncs)
+    {
+        (_syncs, _began) = (syncs, syncs.Time.GetTimestamp());
+        _usual = _usualBefore = syncs.Read(_began).Usual;
+    }
+
+    /// <summary>Counts bytes that the job has moved, and returns how long it must rest now.</summary>
+    public TimeSpan After(long bytes)
+    {
+        var timestamp = _syncs.Time.GetTimestamp();
+        var (now, seen) = (_syncs.Time.GetElapsedTime(_began, timestamp), _syncs.Read(timestamp));
+        if (_trial is { } before && now >= _due)
+        {
+            var ended = seen.Count - before.Count;
+            _usual = ended > 0 ? (seen.Total - before.Total) / ended : Longer(_usual, seen.Running);
+            _trial = null;
+        }
+
+        var recent = seen.IsInUse ? Longer(seen.Recent, seen.Running) : TimeSpan.Zero;
+        _due = Longer(_due, now - TimerSlack) + DiskPolicy.TimeFor(bytes, recent, _usual);
+
+        // A job that asks again during a rest has no new bytes.
+        _restedSinceTrial += bytes > 0 ? Longer(_due - now, TimeSpan.Zero) : TimeSpan.Zero;
+
+        // The other reason may have passed, and the job itself may now keep the syncs slow.
+        var isExcused = _usual > 2 * _usualBefore && recent > 2 * _usualBefore;
+        if (_restedSinceTrial >= DiskPolicy.TrialInterval
+            || (isExcused && _trial is null && now - _tried >= 2 * DiskPolicy.TrialInterval))
+        {
+            (_trial, _tried, _restedSinceTrial) = (seen, now, TimeSpan.Zero);
+            _due = Longer(_due, now + DiskPolicy.TrialRest);
+        }
+
+        if (_due <= now)
+        {
+            return TimeSpan.Zero;
+        }
+
+        _syncs.CountRest();
+
+        // Timers drop parts of a millisecond.
+        return TimeSpan.FromMilliseconds(Math.Ceiling((_due - now).TotalMilliseconds));
+    }
+
+    private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
+}

@@ -1,0 +1,128 @@
+using Netcd.Disk.Background;
+using Netcd.TestKit;
+
+namespace Netcd.Disk.Tests;
+
+/// <summary>A job of 2 GB beside a log, on a disk that does one thing after the other. Times are in milliseconds.</summary>
+public sealed class BackgroundPaceTests
+{
+    private const int Pieces = 2000;
+
+    [Fact]
+    public void A_job_never_rests_if_nobody_writes()
+    {
+        var run = Run(new Scene { PutPause = double.PositiveInfinity });
+
+        Assert.Equal(0, run.Rests);
+    }
+
+    [Theory]
+    [InlineData(0.5)]
+    [InlineData(20)]
+    [InlineData(400)]
+    public void A_job_never_rests_for_a_log_that_is_as_slow_as_before(double sync)
+    {
+        var run = Run(new Scene { PieceOnDisk = 0, Sync = _ => sync });
+
+        Assert.Equal(0, run.Rests);
+    }
+
+    [Theory]
+    [InlineData(1.5, 2)]
+    [InlineData(4, 2)]
+    [InlineData(4, 50)]
+    public void A_job_that_delays_the_log_leaves_the_disk_without_a_queue(double pieceOnDisk, double putPause)
+    {
+        var scene = new Scene { PieceOnDisk = pieceOnDisk, PutPause = putPause };
+        var (paced, unpaced) = (Run(scene), Run(scene with { Yields = false }));
+
+        Assert.InRange(paced.MeanSync, 0, unpaced.MeanSync / 2);
+        Assert.InRange(paced.Took, 0, Pieces * 10);
+    }
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(50)]
+    [InlineData(1000)]
+    [InlineData(1e6)]
+    public void A_job_stops_resting_if_the_log_has_become_slow_for_another_reason(double sync)
+    {
+        var run = Run(new Scene { PieceOnDisk = 0, Sync = now => now < 100 ? 0.5 : sync });
+
+        Assert.NotEqual(0, run.Rests);
+        Assert.InRange(run.Took, 0, (Pieces * 0.5) + 2500);
+    }
+
+    [Fact]
+    public void A_job_yields_again_after_such_a_slowness_has_passed()
+    {
+        var scene = new Scene { Sync = now => now is > 0 and < 3000 ? 60 : 0.5, CountsFrom = 5000 };
+
+        Assert.InRange(Run(scene).MeanSync, 0, Run(scene with { Yields = false }).MeanSync / 2);
+    }
+
+    [Fact]
+    public void A_checkpoint_pauses_only_while_somebody_writes()
+    {
+        var time = new ManualTime();
+        var syncs = new LogSyncs(time);
+        Assert.Equal(TimeSpan.Zero, DiskPolicy.CheckpointBlockPause(syncs));
+        syncs.Begin();
+        time.Advance(TimeSpan.FromSeconds(5));
+        Assert.NotEqual(TimeSpan.Zero, DiskPolicy.CheckpointBlockPause(syncs));
+        syncs.End();
+        time.Advance(TimeSpan.FromMilliseconds(999));
+        Assert.NotEqual(TimeSpan.Zero, DiskPolicy.CheckpointBlockPause(syncs));
+        time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal(TimeSpan.Zero, DiskPolicy.CheckpointBlockPause(syncs));
+    }
+
+    // The job begins at 0, after ten seconds of the log alone. It needs 0.5 ms to send a piece, and at most eight wait for the disk.
+    private static (double Took, double MeanSync, long Rests) Run(Scene scene)
+    {
+        var time = new ManualTime();
+        var syncs = new LogSyncs(time);
+        BackgroundPace? pace = null;
+        var (now, diskFree, nextPiece, nextOfLog, sent) = (-10_000.0, double.MinValue, 0.0, -10_000.0, 0);
+        var (began, took) = (0.0, new List<double>());
+        while (sent < Pieces)
+        {
+            var next = Math.Min(nextPiece, nextOfLog);
+            time.Advance(TimeSpan.FromMilliseconds(next - now));
+            now = next;
+            if (now == nextPiece)
+            {
+                pace ??= new BackgroundPace(syncs);
+                (diskFree, sent) = (Math.Max(diskFree, now) + scene.PieceOnDisk, sent + 1);
+                var rest = scene.Yields ? pace.After(1 << 20).TotalMilliseconds : 0;
+                nextPiece = Math.Max(now + Math.Max(0.5, rest), diskFree - (8 * scene.PieceOnDisk));
+            }
+            else if (syncs.IsSyncing)
+            {
+                syncs.End();
+                took.AddRange(began >= scene.CountsFrom ? [now - began] : []);
+                nextOfLog = now + scene.PutPause;
+            }
+            else
+            {
+                syncs.Begin();
+                (began, nextOfLog) = (now, Math.Max(diskFree, now) + scene.Sync(now));
+            }
+        }
+
+        return (now, took.DefaultIfEmpty().Average(), syncs.Rests);
+    }
+
+    private sealed record Scene
+    {
+        public double PieceOnDisk { get; init; } = 4;
+
+        public double PutPause { get; init; } = 2;
+
+        public Func<double, double> Sync { get; init; } = static _ => 0.5;
+
+        public double CountsFrom { get; init; }
+
+        public bool Yields { get; init; } = true;
+    }
+}
