@@ -45,7 +45,7 @@ public sealed class BackgroundPace
         }
 
         var recent = seen.IsInUse ? Longer(seen.Recent, seen.Running) : TimeSpan.Zero;
-        _due = Longer(_due, now - TimerSlack) + DiskPolicy.TimeFor(bytes, recent, _usual);
+        _due = Longer(_due + DiskPolicy.TimeFor(bytes, recent, _usual), now - TimerSlack);
 
         // A job that asks again during a rest has no new bytes.
         _restedSinceTrial += bytes > 0 ? Longer(_due - now, TimeSpan.Zero) : TimeSpan.Zero;

@@ -35,7 +35,7 @@ public static class DiskPolicy
     // A job takes this many times a sync's delay for each MiB. With 2, the p99 of puts beside it is a fifth longer.
     private const int TimePerDelay = 4;
 
-    // But it always moves 116 MB a second if it can. Go's etcd sends a database about that fast.
+    // But it may always move 116 MB a second, so that it ends in time. Go's etcd sends 85 to 200 MB a second.
     private static readonly TimeSpan PieceTimeMax = TimeSpan.FromMilliseconds(9);
 
     // The disk is short of space with less than this free, because the log and the database must be able to grow.

@@ -10,6 +10,9 @@ public sealed class LogSyncs(TimeProvider time)
     private const int RecentSyncs = 8;
     private const int UsualSyncs = 256;
 
+    // If syncs are rare, older ones than this are not recent.
+    private static readonly TimeSpan RecentTime = TimeSpan.FromMilliseconds(500);
+
     private readonly Lock _lock = new();
     private long _rests;
 
@@ -51,14 +54,15 @@ public sealed class LogSyncs(TimeProvider time)
     {
         lock (_lock)
         {
-            _ended = time.GetTimestamp();
-            var (took, count) = (Running(_ended), _times.Count + 1);
+            var now = time.GetTimestamp();
+            var (took, count) = (Running(now), _times.Count + 1);
+            var weight = Math.Clamp(time.GetElapsedTime(_ended, now) / RecentTime, 1.0 / RecentSyncs, 1);
             _times = new SyncTimes(
                 count,
                 _times.Total + took,
-                _times.Recent + ((took - _times.Recent) / Math.Min(count, RecentSyncs)),
+                count == 1 ? took : _times.Recent + ((took - _times.Recent) * weight),
                 _times.Usual + ((took - _times.Usual) / Math.Min(count, UsualSyncs)));
-            _began = null;
+            (_began, _ended) = (null, now);
         }
     }
 

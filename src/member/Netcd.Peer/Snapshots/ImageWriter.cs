@@ -47,7 +47,10 @@ internal static class ImageWriter
         {
             await (bytes.IsEmpty ? default : stream.WriteAsync(bytes, stop));
             watch.OnProgress(PeerLimits.SnapshotStallTimeout);
-            await Task.Delay(image.Pace.After(bytes.Length), time, stop);
+
+            // Even without a rest, leave this thread: it may be the one that reads the other members' streams.
+            await Task.Delay(image.Pace.After(bytes.Length), time, stop)
+                .ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 }

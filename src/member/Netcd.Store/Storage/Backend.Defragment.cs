@@ -11,6 +11,7 @@ public sealed partial class Backend
 {
     private readonly IWorkLane _defragmentLane;
     private readonly IWorkLane _freeingLane;
+    private Task _lastAwaited = Task.CompletedTask;
 
     // The job that has begun, and the changes that commits have made since its last round; null at other times.
     // Guarded by the commit gate.
@@ -20,6 +21,9 @@ public sealed partial class Backend
 
     /// <summary>The old file of the last defragmentation, which may still be being freed.</summary>
     internal ReplacedDatabase? Replaced { get; private set; }
+
+    /// <summary>Whether somebody waits for a defragmentation, which may be queued behind an automatic one.</summary>
+    internal bool IsDefragmentationAwaited => !Volatile.Read(ref _lastAwaited).IsCompleted;
 
     /// <summary>
     /// Rewrites the file densely, after the defragmentations that were requested earlier. After a failure the old file
@@ -31,6 +35,11 @@ public sealed partial class Backend
     public Task DefragmentAsync(bool isAutomatic = false)
     {
         var job = new DefragmentJob(this, isAutomatic);
+        if (!isAutomatic)
+        {
+            Volatile.Write(ref _lastAwaited, job.Finished);
+        }
+
         Invariant.Check(_defragmentLane.TryRun(job), $"a lane without a limit is full");
         return job.Finished;
     }

@@ -41,6 +41,9 @@ internal sealed class BackendCopy(BboltDatabase target)
     /// <summary>Number of records that this round has copied or deleted.</summary>
     public long Records { get; private set; }
 
+    /// <summary>The bytes of the keys and values that the last piece has appended.</summary>
+    public long PieceBytes { get; private set; }
+
     /// <summary>The <see cref="BboltWriteTransaction.Tag"/> for the end of the last round.</summary>
     public UInt128 Tag { get; set; }
 
@@ -121,6 +124,7 @@ internal sealed class BackendCopy(BboltDatabase target)
         using var transaction = target.BeginWrite();
         var bucket = transaction.CreateBucket(name);
         bucket.FillPercent = FillPercent;
+        PieceBytes = 0;
         for (long room = DiskPolicy.DefragmentPieceBytes; found && room > 0; found = cursor.NextInScan())
         {
             if (holdsRevisions && _hasMoved && RevisionKey.Read(cursor.Key, out _) > _lastRevision)
@@ -131,6 +135,7 @@ internal sealed class BackendCopy(BboltDatabase target)
             }
 
             bucket.Append(cursor.Key, cursor.Value);
+            PieceBytes += cursor.Key.Length + cursor.Value.Length;
             if (holdsRevisions)
             {
                 var revision = RevisionKey.Read(cursor.Key, out var isTombstone);

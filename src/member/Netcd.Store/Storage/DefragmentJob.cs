@@ -65,10 +65,10 @@ internal sealed class DefragmentJob(Backend backend, bool isAutomatic) : ILoop
             }
 
             // The later rounds must catch up with the writers.
-            var yields = isAutomatic && _stage == Stage.Copy && _round == 0;
+            var yields = isAutomatic && _stage == Stage.Copy && _round == 0 && !backend.IsDefragmentationAwaited;
             return _stage == Stage.Ended
                 ? NextStep.Ended
-                : NextStep.DiskAfter(yields ? _pace.After(DiskPolicy.DefragmentPieceBytes) : TimeSpan.Zero);
+                : NextStep.DiskAfter(yields ? _pace.After(_copier?.PieceBytes ?? 0) : TimeSpan.Zero);
         }
     }
 

@@ -5,8 +5,8 @@ using Netcd.Inspect.Reading;
 namespace Netcd.WebConsole.Sources;
 
 /// <summary>
-/// Reads from another reader, and reports how much it has read. A long read of a cluster leaves it alone for at least
-/// half of the time, so that the cluster's clients do not notice it.
+/// Reads from another reader, and reports how much it has read. A long read of a cluster leaves it alone for as long as
+/// it has waited for it, up to a second at a time, so that the cluster's clients do not notice it.
 /// </summary>
 internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Task> report) : IStoreReader
 {
@@ -34,10 +34,11 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
 
     private bool IsDue => Stopwatch.GetElapsedTime(_began) >= _stretch;
 
-    public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) => store.GetStateAsync(cancellation);
+    public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) =>
+        TimedAsync(store.GetStateAsync(cancellation));
 
     public Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation) =>
-        store.ReadPageAsync(span, revision, limit, cancellation);
+        TimedAsync(new ValueTask<CountedKeys>(store.ReadPageAsync(span, revision, limit, cancellation))).AsTask();
 
     public async IAsyncEnumerable<StoredKey> ReadKeysAsync(
         KeySpan span, long revision, bool withValues, [EnumeratorCancellation] CancellationToken cancellation)
@@ -77,7 +78,7 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
     internal static TimeSpan RestAfter(TimeSpan stretch, TimeSpan waited) =>
         TimeSpan.FromTicks(Math.Clamp((waited - (stretch - waited)).Ticks, 0, RestMax.Ticks));
 
-    private async ValueTask<bool> TimedAsync(ValueTask<bool> next)
+    private async ValueTask<T> TimedAsync<T>(ValueTask<T> next)
     {
         if (next.IsCompleted)
         {
@@ -85,9 +86,9 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
         }
 
         var began = Stopwatch.GetTimestamp();
-        var hasNext = await next;
+        var result = await next;
         _waited += Stopwatch.GetElapsedTime(began);
-        return hasNext;
+        return result;
     }
 
     // A file's key index would make each collection slow.

@@ -62,6 +62,37 @@ public sealed class BackgroundPaceTests
     }
 
     [Fact]
+    public void One_slow_sync_among_few_is_soon_forgotten()
+    {
+        var run = Run(new Scene { PieceOnDisk = 0, PutPause = 500, Sync = now => now is > 0 and < 500 ? 100 : 1 });
+
+        Assert.InRange(run.Took, 0, (Pieces * 0.5) + 1200);
+    }
+
+    [Theory]
+    [InlineData(0,  36)]
+    [InlineData(14, 36)]
+    [InlineData(40, 40)]
+    public void The_work_on_a_piece_counts_as_part_of_its_time(int work, int expected)
+    {
+        var time = new ManualTime();
+        var syncs = new LogSyncs(time);
+        var pace = new BackgroundPace(syncs);
+        syncs.Begin();
+        time.Advance(TimeSpan.FromMilliseconds(50));
+        var took = TimeSpan.Zero;
+        for (var piece = 0; piece < 10; piece++)
+        {
+            var began = time.GetTimestamp();
+            time.Advance(TimeSpan.FromMilliseconds(work));
+            time.Advance(pace.After(4 << 20));
+            took = time.GetElapsedTime(began);
+        }
+
+        Assert.Equal(expected, took.TotalMilliseconds);
+    }
+
+    [Fact]
     public void A_checkpoint_pauses_only_while_somebody_writes()
     {
         var time = new ManualTime();

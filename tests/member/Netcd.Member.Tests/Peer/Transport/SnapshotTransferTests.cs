@@ -1,5 +1,6 @@
 using Netcd.Base;
 using Netcd.Base.Records;
+using Netcd.Peer.Snapshots;
 using Netcd.Peer.Tests.Support;
 using Netcd.Raft;
 using Netcd.Raft.Messages;
@@ -69,6 +70,27 @@ public sealed class SnapshotTransferTests : IDisposable
         Assert.True(expected.Length > 4_000_000);
         Assert.Equal(isLogSlow, _backend.Options.LogSyncs.Rests > 0);
         Assert.False(a.Host.SnapshotReports.Reader.TryRead(out _));
+    }
+
+    // A write that had to wait goes on on the thread that also reads the streams of the other members.
+    [Fact]
+    public async Task A_sender_leaves_its_thread_even_if_no_write_waits()
+    {
+        using var image = _backend.OpenImage();
+        using var limit = new CancellationTokenSource();
+        using var watch = new StalledTransferMonitor(limit, _logTime);
+        using var body = new MemoryStream();
+        var scheduler = new SimScheduler(new Prng(1));
+        var (process, context) = (new SimProcess(scheduler, "sender"), SynchronizationContext.Current);
+        SynchronizationContext.SetSynchronizationContext(new SimContext(process));
+        var sending = ImageWriter.WriteAsync(image, body, watch, process.Time, limit.Token);
+        var atReturn = body.Length;
+        scheduler.RunFor(TimeSpan.FromSeconds(10));
+        SynchronizationContext.SetSynchronizationContext(context);
+        await sending.WaitAsync(TimeSpan.FromMinutes(1));
+
+        Assert.InRange(atReturn, 1, PeerLimits.SnapshotPieceBytes);
+        Assert.Equal(image.LengthBytes, body.Length);
     }
 
     [Theory]

@@ -131,6 +131,22 @@ public sealed class ReplacedFileTests : IDisposable
         Assert.Equal(hash, _backend.Hash());
     }
 
+    [Fact]
+    public async Task An_automatic_copy_hurries_if_an_operator_waits_behind_it()
+    {
+        _backend.Options.LogSyncs.Begin();
+        _scheduler.RunFor(TimeSpan.FromMilliseconds(50));
+        var both = Task.WhenAll(_backend.DefragmentAsync(isAutomatic: true), _backend.DefragmentAsync());
+        _scheduler.RunFor(TimeSpan.FromSeconds(5));
+        await both;
+        Assert.Equal(0, _backend.Options.LogSyncs.Rests);
+
+        var next = _backend.DefragmentAsync(isAutomatic: true);
+        _scheduler.RunFor(TimeSpan.FromSeconds(5));
+        await next;
+        Assert.NotEqual(0, _backend.Options.LogSyncs.Rests);
+    }
+
     [Theory]
     [InlineData(true,  0L,   true)]
     [InlineData(true,  -1L,  false)]
