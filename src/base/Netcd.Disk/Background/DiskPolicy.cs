@@ -35,8 +35,12 @@ public static class DiskPolicy
     // A job takes this many times a sync's delay for each MiB. With 2, the p99 of puts beside it is a fifth longer.
     private const int TimePerDelay = 4;
 
-    // But it may always move 116 MB a second, so that it ends in time. Go's etcd sends 85 to 200 MB a second.
+    // But it may move 116 MB a second, so that it ends in time. Go's etcd sends 55 to 200 MB a second.
     private static readonly TimeSpan PieceTimeMax = TimeSpan.FromMilliseconds(9);
+
+    // A job that is slower than that by itself can still delay the log, by taking the processors. It takes up to this
+    // share longer than its work.
+    private const double RestPerWorkMax = 0.25;
 
     // The disk is short of space with less than this free, because the log and the database must be able to grow.
     private const long ReserveBytes = 1L << 30;
@@ -108,14 +112,14 @@ public static class DiskPolicy
     public static TimeSpan ScanPause(TimeSpan work) => TimeSpan.FromTicks(Math.Max(ScanPauseMin.Ticks, 3 * work.Ticks));
 
     /// <summary>
-    /// The least time that a job takes for these bytes, from how much slower than usual the log's syncs are. Syncs vary
-    /// by a quarter without any job.
+    /// The least time that a job takes for these bytes and its work on them, from how much slower than usual the log's
+    /// syncs are. Syncs vary by a quarter without any job.
     /// </summary>
-    internal static TimeSpan TimeFor(long bytes, TimeSpan recentSync, TimeSpan usualSync)
+    internal static TimeSpan TimeFor(long bytes, TimeSpan work, TimeSpan recentSync, TimeSpan usualSync)
     {
-        var delay = recentSync - (1.25 * usualSync);
-        var pieceTicks = Math.Clamp(TimePerDelay * delay.Ticks, 0, PieceTimeMax.Ticks);
-        return TimeSpan.FromTicks(pieceTicks * bytes / PacedPieceBytes);
+        var strength = Math.Clamp(TimePerDelay * (recentSync - (1.25 * usualSync)) / PieceTimeMax, 0, 1);
+        var (ofBytes, ofWork) = (PieceTimeMax * bytes / PacedPieceBytes, work * (1 + (strength * RestPerWorkMax)));
+        return strength * ofBytes > ofWork ? strength * ofBytes : ofWork;
     }
 
     // A disk that cannot report its free space counts as full.

@@ -21,6 +21,9 @@ public sealed class LogSyncs(TimeProvider time)
     private long? _began;
     private long _ended;
 
+    // The usual time is a geometric mean, which a stall among the first few syncs hardly moves.
+    private double _logOfUsual;
+
     /// <summary>Whether a sync has begun and not ended.</summary>
     public bool IsSyncing
     {
@@ -57,11 +60,12 @@ public sealed class LogSyncs(TimeProvider time)
             var now = time.GetTimestamp();
             var (took, count) = (Running(now), _times.Count + 1);
             var weight = Math.Clamp(time.GetElapsedTime(_ended, now) / RecentTime, 1.0 / RecentSyncs, 1);
+            _logOfUsual += (Math.Log(took.Ticks + 1) - _logOfUsual) / Math.Min(count, UsualSyncs);
             _times = new SyncTimes(
                 count,
                 _times.Total + took,
                 count == 1 ? took : _times.Recent + ((took - _times.Recent) * weight),
-                _times.Usual + ((took - _times.Usual) / Math.Min(count, UsualSyncs)));
+                TimeSpan.FromTicks((long)Math.Round(Math.Exp(_logOfUsual) - 1)));
             (_began, _ended) = (null, now);
         }
     }

@@ -72,7 +72,6 @@ public sealed class BackgroundPaceTests
     [Theory]
     [InlineData(0,  36)]
     [InlineData(14, 36)]
-    [InlineData(40, 40)]
     public void The_work_on_a_piece_counts_as_part_of_its_time(int work, int expected)
     {
         var time = new ManualTime();
@@ -93,6 +92,32 @@ public sealed class BackgroundPaceTests
     }
 
     [Fact]
+    public void A_job_that_is_slow_by_itself_rests_for_a_quarter_of_its_work()
+    {
+        var run = Run(new Scene { PieceOnDisk = 0, PieceBytes = 64 << 10, Work = 1, SyncWhileWorking = 5 });
+
+        Assert.InRange(run.Took, Pieces * 1.1, Pieces * 1.3);
+    }
+
+    [Fact]
+    public void A_stall_during_one_trial_does_not_end_the_yielding()
+    {
+        var (plain, stalls) = (Run(new Scene()), 0);
+        var run = Run(new Scene { SyncInTrial = () => stalls++ % 100 == 0 ? 250 : 0.5 });
+
+        Assert.NotEqual(0, stalls);
+        Assert.InRange(run.Took, plain.Took * 0.95, Pieces * 10);
+    }
+
+    [Fact]
+    public void A_stall_among_the_first_syncs_does_not_count_as_usual()
+    {
+        var run = Run(new Scene { LogBegins = -120, Sync = now => now < -100 ? 100 : 0.5 });
+
+        Assert.InRange(run.MeanSync, 0, 2 * Run(new Scene()).MeanSync);
+    }
+
+    [Fact]
     public void A_checkpoint_pauses_only_while_somebody_writes()
     {
         var time = new ManualTime();
@@ -108,14 +133,14 @@ public sealed class BackgroundPaceTests
         Assert.Equal(TimeSpan.Zero, DiskPolicy.CheckpointBlockPause(syncs));
     }
 
-    // The job begins at 0, after ten seconds of the log alone. It needs 0.5 ms to send a piece, and at most eight wait for the disk.
+    // The job begins at 0, and at most eight of its pieces wait for the disk.
     private static (double Took, double MeanSync, long Rests) Run(Scene scene)
     {
         var time = new ManualTime();
         var syncs = new LogSyncs(time);
         BackgroundPace? pace = null;
-        var (now, diskFree, nextPiece, nextOfLog, sent) = (-10_000.0, double.MinValue, 0.0, -10_000.0, 0);
-        var (began, took) = (0.0, new List<double>());
+        var (now, diskFree, nextPiece, nextOfLog, sent) = (scene.LogBegins, double.MinValue, 0.0, scene.LogBegins, 0);
+        var (began, took, trialEnds) = (0.0, new List<double>(), double.MinValue);
         while (sent < Pieces)
         {
             var next = Math.Min(nextPiece, nextOfLog);
@@ -125,8 +150,9 @@ public sealed class BackgroundPaceTests
             {
                 pace ??= new BackgroundPace(syncs);
                 (diskFree, sent) = (Math.Max(diskFree, now) + scene.PieceOnDisk, sent + 1);
-                var rest = scene.Yields ? pace.After(1 << 20).TotalMilliseconds : 0;
-                nextPiece = Math.Max(now + Math.Max(0.5, rest), diskFree - (8 * scene.PieceOnDisk));
+                var rest = scene.Yields ? pace.After(scene.PieceBytes).TotalMilliseconds : 0;
+                trialEnds = rest >= 100 ? now + rest : trialEnds;
+                nextPiece = Math.Max(now + rest + scene.Work, diskFree - (8 * scene.PieceOnDisk));
             }
             else if (syncs.IsSyncing)
             {
@@ -137,7 +163,8 @@ public sealed class BackgroundPaceTests
             else
             {
                 syncs.Begin();
-                (began, nextOfLog) = (now, Math.Max(diskFree, now) + scene.Sync(now));
+                var sync = now < trialEnds ? scene.SyncInTrial?.Invoke() : now > 0 ? scene.SyncWhileWorking : null;
+                (began, nextOfLog) = (now, Math.Max(diskFree, now) + (sync ?? scene.Sync(now)));
             }
         }
 
@@ -151,6 +178,16 @@ public sealed class BackgroundPaceTests
         public double PutPause { get; init; } = 2;
 
         public Func<double, double> Sync { get; init; } = static _ => 0.5;
+
+        public Func<double>? SyncInTrial { get; init; }
+
+        public double? SyncWhileWorking { get; init; }
+
+        public int PieceBytes { get; init; } = 1 << 20;
+
+        public double Work { get; init; } = 0.5;
+
+        public double LogBegins { get; init; } = -10_000;
 
         public double CountsFrom { get; init; }
 
