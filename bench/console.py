@@ -14,8 +14,10 @@ import subprocess
 import tempfile
 import time
 from argparse import Namespace
+from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
+from statistics import median
 
 from bench.benchmark import Benchmark, Option
 from bench.console_store import FLAT, KEYS_PER_TRANSACTION, NAMESPACES, fill
@@ -24,6 +26,7 @@ from bench.harness import ROOT, Member, go_program, kibibytes, netcd_program, ou
 MILLISECONDS_MAX, LOADED_BYTES_MAX, MEGABYTES_MAX = 1000, 300_000, 100
 IDLE_SECONDS = 10
 SOURCES = ("netcd", "etcd", "file")
+Times = defaultdict[str, list[float]]
 
 # The label, and the name and argument of a step in console/bench/steps.js. The first two are first pages.
 STEPS = [
@@ -68,14 +71,15 @@ def note(result: dict[str, float]) -> str:
     return f"  {result['bytes'] / 1000:.0f} kB loaded" if "bytes" in result else ""
 
 
-def browse(command: list[str | Path], member: Member | None, oldest: int, steps: str) -> Iterator[str]:
-    """Starts a console, prints a row for each step, and yields the limits that were exceeded."""
+def browse(command: list[str | Path], member: Member | None, oldest: int, steps: str, times: Times) -> Iterator[str]:
+    """Starts a console, prints a row for each step, notes its time, and yields the limits that were exceeded."""
     with (running(*command, "--listen=127.0.0.1:0") as console,
           running("node", ROOT / "console/bench/steps.js", read_line(console, "the console"), stderr=None) as browser):
         for label, name, argument in (one for one in STEPS if re.search(steps, one[0])):
             with timed_puts(member) as waits:
                 print(json.dumps([name, argument.format(oldest=oldest)]), file=browser.stdin, flush=True)
                 result = json.loads(read_line(browser, "the browser"))
+            times[label].append(result["milliseconds"] / 1000)
             megabytes = kibibytes(console.pid, "VmHWM") * 1024 / 1e6
             own = "" if member else f"  now {kibibytes(console.pid, 'RssAnon') * 1024 / 1e6:.0f} MB without the file"
             print(f"  {label:44} {result['milliseconds'] / 1000:7.2f} s {megabytes:6.0f} MB",
@@ -88,9 +92,18 @@ def browse(command: list[str | Path], member: Member | None, oldest: int, steps:
             yield f"memory: {megabytes:.0f} MB"
 
 
-def measure(source: str, keys: int, steps: str) -> list[str]:
+def browse_in_rounds(command: list[str | Path], member: Member | None, oldest: int, options: Namespace) -> list[str]:
+    """Each round has a new console, because a console keeps its long answers."""
+    times: Times = defaultdict(list)
+    missed = [limit for _ in range(options.rounds) for limit in browse(command, member, oldest, options.steps, times)]
+    for label, seconds in times.items() if options.rounds > 1 else []:
+        print(f"  {label:44} {median(seconds):7.2f} s as a median, {max(seconds):.2f} s in the worst round")
+    return missed
+
+
+def measure(source: str, options: Namespace) -> list[str]:
     """Prints the table of one source, and returns the limits that were exceeded."""
-    etcdctl = netcd_program("etcdctl")
+    etcdctl, keys = netcd_program("etcdctl"), options.keys
     flags = (f"--max-txn-ops={KEYS_PER_TRANSACTION}", "--quota-backend-bytes=8000000000")
     with tempfile.TemporaryDirectory() as work, Member(Path(work, "member"), *flags, timeout=120) as member:
         member.start(go_program("etcd") if source == "etcd" else netcd_program("etcd"))
@@ -99,11 +112,12 @@ def measure(source: str, keys: int, steps: str) -> list[str]:
         if source == "file":
             output(etcdctl, *member.client_flags, "snapshot", "save", f"{work}/snapshot")
             member.stop()
-            return list(browse([netcd_program("etcdutl"), "console", f"--from={work}/snapshot"], None, oldest, steps))
+            command: list[str | Path] = [netcd_program("etcdutl"), "console", f"--from={work}/snapshot"]
+            return browse_in_rounds(command, None, oldest, options)
         with timed_puts(member) as waits:
             time.sleep(IDLE_SECONDS)
         print(f"  {'no console':64} {latency(waits)}")
-        return list(browse([etcdctl, "console", *member.client_flags], member, oldest, steps))
+        return browse_in_rounds([etcdctl, "console", *member.client_flags], member, oldest, options)
 
 
 def steps_pattern(text: str) -> str:
@@ -122,7 +136,7 @@ def run(options: Namespace) -> bool:
     browser = next(filter(None, map(shutil.which, names)), None)
     os.environ["NETCD_CHROMIUM"] = browser or refuse("Chromium is missing: install it, or set NETCD_CHROMIUM")
     missed = [f"{source}, {limit}" for source in ([options.only] if options.only else SOURCES)
-              for limit in measure(source, options.keys, options.steps)]
+              for limit in measure(source, options)]
     for limit in missed:
         print(f"missed: {limit}")
     return not missed
@@ -132,4 +146,5 @@ BENCHMARK = Benchmark(
     "console", "the console's pages on a large store", "Go etcd, Chromium, Playwright", __doc__, [
         Option("--keys", 1_000_000, "size of the store"), Option("--only", None, "only this source", str, SOURCES),
         Option("--steps", "", "only the steps that match this regular expression", steps_pattern),
+        Option("--rounds", 1, "rounds on the same store"),
     ], run)

@@ -86,6 +86,7 @@ An imitated API server tries one size after another. By default, the search take
         Option("--only", None, "only these programs: 'etcd|before|netcd|bare'", str), MEMBERS, GO, BEFORE,
         Option("--nodes", None, "try only this size"), Option("--pods", 30, "pods on each node"), COMPACT_SECONDS,
         Option("--seconds", None, "duration of each trial (default: 20)"), LIST_SECONDS, SYNC_MS, ROUND_TRIP_MS,
+        Option("--rounds", 1, "searches, of which the median counts; each begins near the earlier results"),
         Option("--leases-only", False, "send only the updates of Lease objects, one for each node in 10 seconds"),
     ], load("capacity")),
     Benchmark("slow-disks", "puts and reads on three members with slow disks", "Go etcd, Linux 5.19", """\

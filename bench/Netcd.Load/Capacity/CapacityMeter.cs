@@ -19,7 +19,10 @@ internal sealed class CapacityMeter(LoadOptions options)
 
     private readonly int _members = options.Positive("members", 1);
     private readonly int _pods = options.Has("leases-only") ? 0 : options.Positive("pods", 30);
-    private readonly Dictionary<string, CapacitySearch> _searches = [];
+    private readonly int _rounds = options.Positive("rounds", 1);
+
+    // Each program has one search for each round.
+    private readonly Dictionary<string, List<CapacitySearch>> _searches = [];
     private readonly Stopwatch _clock = new();
 
     /// <summary>Returns false if a program carries no size.</summary>
@@ -38,7 +41,7 @@ internal sealed class CapacityMeter(LoadOptions options)
             $"{_members} member(s), {_pods} pods on each node, {Environment.ProcessorCount} processors. "
             + $"{ClusterDelays.Of(options)}. etcd is {options.Required("go")}\n\n{CapacityTrial.Head}");
         _clock.Start();
-        foreach (var name in names)
+        foreach (var name in Enumerable.Repeat(names, _rounds).SelectMany(round => round))
         {
             try
             {
@@ -52,7 +55,7 @@ internal sealed class CapacityMeter(LoadOptions options)
         }
 
         PrintResult();
-        return _searches.All(pair => pair.Key == Bare || pair.Value.Passed > 0);
+        return _searches.All(pair => pair.Key == Bare || Carried(pair.Key) > 0);
     }
 
     // The files of a trial fit into the memory, and into half of the free disk space.
@@ -71,10 +74,12 @@ internal sealed class CapacityMeter(LoadOptions options)
             Bare => (Math.Max(1000, Carried(Ours) * 6 / 5), 1.2, 13),
             _ => (Math.Max(1000, Carried(Go) * 5), 1.2, 11.5),
         };
-        var search = _searches[name] = options.Has("nodes")
+        (first, growth) = Carried(name) > 0 ? (Carried(name), 1.1) : (first, growth);
+        CapacitySearch search = options.Has("nodes")
             ? new(options.Positive("nodes", 1), growth: 1, largest)
             : new(first, growth, name == Bare ? largest * _members : largest);
-        var hasTimeLimit = !options.Has("seconds") && !options.Has("before");
+        _searches[name] = [.. _searches.GetValueOrDefault(name, []), search];
+        var hasTimeLimit = !options.Has("seconds") && !options.Has("before") && _rounds == 1;
         while (search.Next is { } nodes && !(hasTimeLimit && _clock.Elapsed.TotalMinutes > minutes))
         {
             search.Record(nodes, await TryAsync(name, nodes, data, tls));
@@ -102,15 +107,20 @@ internal sealed class CapacityMeter(LoadOptions options)
         }
     }
 
-    private int Carried(string name) => _searches.GetValueOrDefault(name)?.Passed ?? 0;
+    private static CapacitySearch Median(List<CapacitySearch> rounds) =>
+        rounds.OrderBy(search => search.Passed).ElementAt(rounds.Count / 2);
+
+    private int Carried(string name) => _searches.TryGetValue(name, out var rounds) ? Median(rounds).Passed : 0;
 
     private void PrintResult()
     {
         Console.Out.WriteLine($"\nThis took {_clock.Elapsed.TotalMinutes:f1} minutes.");
-        foreach (var (name, search) in _searches)
+        foreach (var (name, rounds) in _searches)
         {
+            var search = Median(rounds);
             var limit = search.Failed > 0 ? $"not {search.Failed:n0}" : "no larger size was tried";
             limit += search.Next is null ? "" : "; the time was up before the search had ended";
+            limit += _rounds > 1 ? $"; {rounds.Min(round => round.Passed):n0} in the worst round" : "";
             Console.Out.WriteLine($"{name} carries {search.Passed:n0} nodes ({limit})");
         }
 
