@@ -78,7 +78,7 @@ public sealed class BackgroundPace
     private void EndTrial(SyncTimes before, SyncTimes after)
     {
         var ended = after.Count - before.Count;
-        var sync = ended > 0 ? (after.Total - before.Total) / ended : Longer(_syncOfLastTrial, after.Running);
+        var sync = ended > 0 ? (after.Total - before.Total) / ended : Longer(_usual, after.Running);
         (_usual, _syncOfLastTrial, _trial) = (sync < _syncOfLastTrial ? sync : _syncOfLastTrial, sync, null);
 
         // Do not wait long for the second opinion.

@@ -32,11 +32,11 @@ public static class DiskPolicy
     /// <summary>A job that yields stands still for a trial, to see how quick the syncs are without it.</summary>
     internal static readonly TimeSpan TrialRest = TimeSpan.FromMilliseconds(100);
 
-    // A job takes this many times a sync's delay for each MiB. With 2, the p99 of puts beside it is a fifth longer.
-    private const int TimePerDelay = 4;
+    // A job takes this many times a sync's delay for each MiB. With 4, a join takes as long as Go's.
+    private const int TimePerDelay = 3;
 
-    // But it may move 116 MB a second, so that it ends in time. Go's etcd sends 55 to 200 MB a second.
-    private static readonly TimeSpan PieceTimeMax = TimeSpan.FromMilliseconds(9);
+    // But it may move 131 MB a second, so that it ends in time. Go's etcd sends 55 to 200 MB a second.
+    private static readonly TimeSpan PieceTimeMax = TimeSpan.FromMilliseconds(8);
 
     // A job that is slower than that by itself can still delay the log, by taking the processors. It takes up to this
     // share longer than its work.
@@ -118,6 +118,9 @@ public static class DiskPolicy
     internal static TimeSpan TimeFor(long bytes, TimeSpan work, TimeSpan recentSync, TimeSpan usualSync)
     {
         var strength = Math.Clamp(TimePerDelay * (recentSync - (1.25 * usualSync)) / PieceTimeMax, 0, 1);
+
+        // After a long wait for the receiver, a long rest would let its time limit expire.
+        work = work < TrialRest ? work : TrialRest;
         var (ofBytes, ofWork) = (PieceTimeMax * bytes / PacedPieceBytes, work * (1 + (strength * RestPerWorkMax)));
         return strength * ofBytes > ofWork ? strength * ofBytes : ofWork;
     }

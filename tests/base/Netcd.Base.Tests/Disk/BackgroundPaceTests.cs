@@ -70,8 +70,8 @@ public sealed class BackgroundPaceTests
     }
 
     [Theory]
-    [InlineData(0,  36)]
-    [InlineData(14, 36)]
+    [InlineData(0,  32)]
+    [InlineData(14, 32)]
     public void The_work_on_a_piece_counts_as_part_of_its_time(int work, int expected)
     {
         var time = new ManualTime();
@@ -115,6 +115,59 @@ public sealed class BackgroundPaceTests
         var run = Run(new Scene { LogBegins = -120, Sync = now => now < -100 ? 100 : 0.5 });
 
         Assert.InRange(run.MeanSync, 0, 2 * Run(new Scene()).MeanSync);
+    }
+
+    // A Go member closes a connection that is silent for five seconds.
+    [Theory]
+    [InlineData(90)]
+    [InlineData(24_000)]
+    [InlineData(3_600_000)]
+    public void A_long_wait_for_the_receiver_is_not_followed_by_a_long_rest(int waited)
+    {
+        var time = new ManualTime();
+        var syncs = new LogSyncs(time);
+        var pace = new BackgroundPace(syncs);
+        pace.After(32 << 10);
+        syncs.Begin();
+        time.Advance(TimeSpan.FromMilliseconds(waited));
+
+        Assert.InRange(pace.After(32 << 10).TotalMilliseconds, 0, 25);
+    }
+
+    [Fact]
+    public void A_trial_without_a_sync_does_not_confirm_a_stall()
+    {
+        var time = new ManualTime();
+        var syncs = new LogSyncs(time);
+        Sync(1);
+        var pace = new BackgroundPace(syncs);
+        Sync(50);
+        RestUntilTrial();
+        Sync(100);
+        RestUntilTrial();
+        time.Advance(TimeSpan.FromMilliseconds(110));
+
+        Assert.NotEqual(TimeSpan.Zero, pace.After(4 << 20));
+
+        void Sync(int milliseconds)
+        {
+            syncs.Begin();
+            time.Advance(TimeSpan.FromMilliseconds(milliseconds));
+            syncs.End();
+        }
+
+        void RestUntilTrial()
+        {
+            for (var pieces = 0; pace.After(1 << 20) is { TotalMilliseconds: < 100 } rest; pieces++)
+            {
+                Assert.InRange(pieces, 0, 1000);
+                time.Advance(rest);
+                if (pieces == 20)
+                {
+                    Sync(50);
+                }
+            }
+        }
     }
 
     [Fact]
