@@ -5,10 +5,14 @@ using Netcd.Inspect.Reading;
 namespace Netcd.WebConsole.Sources;
 
 /// <summary>
-/// Reads from another reader, and reports how much it has read. A long read of a cluster leaves it alone for as long as
-/// it has waited for it, up to a second at a time, so that the cluster's clients do not notice it.
+/// Reads from another reader, and reports how much it has read. A long read of a cluster rests again and again, so that
+/// the cluster's clients notice it less.
 /// </summary>
-internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Task> report) : IStoreReader
+/// <param name="store">The other reader.</param>
+/// <param name="isAllNetcd">Asks whether all members run netcd; null for a file, which needs no rest.</param>
+/// <param name="report">Receives the number of keys and changes so far.</param>
+internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNetcd, Func<long, Task> report)
+    : IStoreReader
 {
     private const int KeysPerGarbageCheck = 256;
     private const int LargeValueBytes = 16 << 10;
@@ -24,9 +28,12 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
     // The part of this stretch in which the store was working.
     private TimeSpan _waited;
 
+    // Null until the first rest, so a short read asks nothing.
+    private bool? _isAllNetcd;
+
     public string Name => store.Name;
 
-    public IStoreReader Newest => new PacedReader(store.Newest, rests, report);
+    public IStoreReader Newest => new PacedReader(store.Newest, isAllNetcd, report);
 
     public IReadOnlyList<string> EarlierParts => store.EarlierParts;
 
@@ -51,7 +58,7 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
             yield return keys.Current;
             if (IsDue)
             {
-                await PauseAsync(rests, cancellation);
+                await PauseAsync(isRest: true, cancellation);
             }
         }
     }
@@ -74,9 +81,13 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
     /// <summary>Does nothing, because the source owns the store.</summary>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>Returns the rest after a stretch. The console's own work in it has been a rest for the store.</summary>
-    internal static TimeSpan RestAfter(TimeSpan stretch, TimeSpan waited) =>
-        TimeSpan.FromTicks(Math.Clamp((waited - (stretch - waited)).Ticks, 0, RestMax.Ticks));
+    /// <summary>Returns the rest after a stretch.</summary>
+    /// <remarks>
+    /// netcd gets half of the time for itself, and the console's own work counts as that. At this pace, Go etcd would
+    /// delay its puts up to twice as much, so there the rest is twice the whole stretch.
+    /// </remarks>
+    internal static TimeSpan RestAfter(TimeSpan stretch, TimeSpan waited, bool isAllNetcd) => TimeSpan.FromTicks(
+        Math.Clamp((isAllNetcd ? waited - (stretch - waited) : stretch * 2).Ticks, 0, RestMax.Ticks));
 
     private async ValueTask<T> TimedAsync<T>(ValueTask<T> next)
     {
@@ -94,7 +105,7 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
     // A file's key index would make each collection slow.
     private void Count(StoredKey key)
     {
-        if ((_read++ % KeysPerGarbageCheck == 0 || key.Value.Length > LargeValueBytes) && rests)
+        if ((_read++ % KeysPerGarbageCheck == 0 || key.Value.Length > LargeValueBytes) && isAllNetcd is not null)
         {
             GarbageLimit.Enforce();
         }
@@ -103,9 +114,11 @@ internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Tas
     private async Task PauseAsync(bool isRest, CancellationToken cancellation)
     {
         await report(_read);
-        if (isRest)
+        if (isRest && isAllNetcd is not null)
         {
-            await Task.Delay(RestAfter(Stopwatch.GetElapsedTime(_began), _waited), cancellation);
+            var stretch = Stopwatch.GetElapsedTime(_began);
+            _isAllNetcd ??= await isAllNetcd();
+            await Task.Delay(RestAfter(stretch, _waited, _isAllNetcd.Value), cancellation);
         }
 
         (_began, _stretch, _waited) = (Stopwatch.GetTimestamp(), Stretch, TimeSpan.Zero);
