@@ -19,16 +19,12 @@ internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNet
 
     private static readonly TimeSpan FirstStretch = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Stretch = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan RestMax = TimeSpan.FromSeconds(1);
 
     private long _read;
     private long _began = Stopwatch.GetTimestamp();
     private TimeSpan _stretch = FirstStretch;
 
-    // The part of this stretch in which the store was working.
-    private TimeSpan _waited;
-
-    // Null until the first rest, so a short read asks nothing.
+    // Null until a rest depends on it, so a short read asks nothing.
     private bool? _isAllNetcd;
 
     public string Name => store.Name;
@@ -41,24 +37,21 @@ internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNet
 
     private bool IsDue => Stopwatch.GetElapsedTime(_began) >= _stretch;
 
-    public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) =>
-        TimedAsync(store.GetStateAsync(cancellation));
+    public ValueTask<StoreSummary> GetStateAsync(CancellationToken cancellation) => store.GetStateAsync(cancellation);
 
     public Task<CountedKeys> ReadPageAsync(KeySpan span, long revision, int limit, CancellationToken cancellation) =>
-        TimedAsync(new ValueTask<CountedKeys>(store.ReadPageAsync(span, revision, limit, cancellation))).AsTask();
+        store.ReadPageAsync(span, revision, limit, cancellation);
 
     public async IAsyncEnumerable<StoredKey> ReadKeysAsync(
         KeySpan span, long revision, bool withValues, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await using var keys =
-            store.ReadKeysAsync(span, revision, withValues, cancellation).GetAsyncEnumerator(cancellation);
-        while (await TimedAsync(keys.MoveNextAsync()))
+        await foreach (var key in store.ReadKeysAsync(span, revision, withValues, cancellation))
         {
-            Count(keys.Current);
-            yield return keys.Current;
+            Count(key);
+            yield return key;
             if (IsDue)
             {
-                await PauseAsync(isRest: true, cancellation);
+                await PauseAsync(isRest: true, withValues, cancellation);
             }
         }
     }
@@ -73,7 +66,7 @@ internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNet
             yield return change;
             if (IsDue)
             {
-                await PauseAsync(isRest: false, cancellation);
+                await PauseAsync(isRest: false, withValues: true, cancellation);
             }
         }
     }
@@ -81,26 +74,12 @@ internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNet
     /// <summary>Does nothing, because the source owns the store.</summary>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>Returns the rest after a stretch.</summary>
+    /// <summary>Returns the rest after some work. The console's own counts too: it may run beside a member.</summary>
     /// <remarks>
-    /// netcd gets half of the time for itself, and the console's own work counts as that. At this pace, Go etcd would
-    /// delay its puts up to twice as much, so there the rest is twice the whole stretch.
+    /// Only a read of names from netcd is light. With values, or on Go etcd, a shorter rest delays other clients' puts.
     /// </remarks>
-    internal static TimeSpan RestAfter(TimeSpan stretch, TimeSpan waited, bool isAllNetcd) => TimeSpan.FromTicks(
-        Math.Clamp((isAllNetcd ? waited - (stretch - waited) : stretch * 2).Ticks, 0, RestMax.Ticks));
-
-    private async ValueTask<T> TimedAsync<T>(ValueTask<T> next)
-    {
-        if (next.IsCompleted)
-        {
-            return await next;
-        }
-
-        var began = Stopwatch.GetTimestamp();
-        var result = await next;
-        _waited += Stopwatch.GetElapsedTime(began);
-        return result;
-    }
+    internal static TimeSpan RestAfter(TimeSpan worked, bool isLight) =>
+        (worked < FirstStretch ? worked : FirstStretch) * (isLight ? 1 : 2);
 
     // A file's key index would make each collection slow.
     private void Count(StoredKey key)
@@ -111,16 +90,16 @@ internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNet
         }
     }
 
-    private async Task PauseAsync(bool isRest, CancellationToken cancellation)
+    private async Task PauseAsync(bool isRest, bool withValues, CancellationToken cancellation)
     {
+        var worked = Stopwatch.GetElapsedTime(_began);
         await report(_read);
         if (isRest && isAllNetcd is not null)
         {
-            var stretch = Stopwatch.GetElapsedTime(_began);
-            _isAllNetcd ??= await isAllNetcd();
-            await Task.Delay(RestAfter(stretch, _waited, _isAllNetcd.Value), cancellation);
+            var isLight = !withValues && (_isAllNetcd ??= await isAllNetcd());
+            await Task.Delay(RestAfter(worked, isLight), cancellation);
         }
 
-        (_began, _stretch, _waited) = (Stopwatch.GetTimestamp(), Stretch, TimeSpan.Zero);
+        (_began, _stretch) = (Stopwatch.GetTimestamp(), Stretch);
     }
 }

@@ -12,21 +12,21 @@ namespace Netcd.WebConsole.Tests;
 public sealed class PacedReaderTests
 {
     [Theory]
-    [InlineData(100,    100,    100,  200)]
-    [InlineData(100,    70,     40,   200)]
-    [InlineData(100,    50,     0,    200)]
-    [InlineData(100,    0,      0,    200)]
-    [InlineData(60_000, 60_000, 1000, 1000)]
-    public void A_read_leaves_netcd_alone_for_half_of_the_time_and_Go_etcd_for_two_thirds(int stretch, int waited, int netcd, int go)
+    [InlineData(100,    100, 200)]
+    [InlineData(500,    500, 1000)]
+    [InlineData(60_000, 500, 1000)]
+    public void A_light_read_rests_as_long_as_it_works_and_any_other_twice_as_long(int worked, int light, int other)
     {
-        double Rest(bool isAllNetcd) =>
-            PacedReader.RestAfter(TimeSpan.FromMilliseconds(stretch), TimeSpan.FromMilliseconds(waited), isAllNetcd).TotalMilliseconds;
+        double Rest(bool isLight) => PacedReader.RestAfter(TimeSpan.FromMilliseconds(worked), isLight).TotalMilliseconds;
 
-        Assert.Equal((netcd, go), (Rest(isAllNetcd: true), Rest(isAllNetcd: false)));
+        Assert.Equal((light, other), (Rest(isLight: true), Rest(isLight: false)));
     }
 
-    [Fact]
-    public async Task A_long_read_asks_once_for_the_program_and_rests_for_its_own_work_too_if_that_may_be_Go_etcd()
+    [Theory]
+    [InlineData(false, false, 1, 1.9)]
+    [InlineData(false, true,  1, 0.9)]
+    [InlineData(true,  true,  0, 1.9)]
+    public async Task Only_a_read_of_names_from_netcd_is_light(bool withValues, bool isAllNetcd, int questions, double secondsMin)
     {
         await using var cluster = await EtcdTestCluster.StartAsync();
         await Task.WhenAll(Enumerable.Range(0, 3).Select(key => cluster.Client.Kv.PutAsync($"{key}", "v")));
@@ -35,21 +35,21 @@ public sealed class PacedReaderTests
         Task<bool> IsAllNetcd()
         {
             asked++;
-            return Task.FromResult(false);
+            return Task.FromResult(isAllNetcd);
         }
 
         var reader = new PacedReader(store, IsAllNetcd, _ => Task.CompletedTask);
 
         var (rested, rest) = (TimeSpan.Zero, new Stopwatch());
-        await foreach (var _ in reader.ReadKeysAsync(KeySpan.All, 0, withValues: false, default))
+        await foreach (var _ in reader.ReadKeysAsync(KeySpan.All, 0, withValues, default))
         {
             rested += rest.Elapsed;
             await Task.Delay(550);
             rest.Restart();
         }
 
-        Assert.Equal(1, asked);
-        Assert.True(rested > TimeSpan.FromSeconds(1.9), $"two rests took {rested}");
+        Assert.Equal(questions, asked);
+        Assert.True(rested > TimeSpan.FromSeconds(secondsMin), $"two rests took {rested}");
     }
 
     [Fact]
