@@ -21,10 +21,6 @@ public sealed record ClusterGauges(IReadOnlyList<MemberGauge> Members)
 
     public double? Keys { get; private init; }
 
-    /// <summary>Whether every member runs netcd. A member whose program is unknown may run Go etcd.</summary>
-    public bool IsAllNetcd => Members.Count > 0
-        && Members.All(static one => one.Program?.StartsWith("netcd", StringComparison.Ordinal) == true);
-
     /// <param name="seen">
     /// One round of answers. An endpoint's metrics may have the page of the round before too.
     /// </param>

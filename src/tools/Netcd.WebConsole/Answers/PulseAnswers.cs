@@ -26,12 +26,26 @@ internal sealed class PulseAnswers : IAsyncDisposable
     private ProbeFailure? _failure;
     private long _polled;
 
-    public async Task AnswerAsync(Question question, ClusterSource source) => await question.SendAsync(
-        await ReadAsync(source, Json, question.Cancellation),
-        source.Command(new ShellLine("endpoint status --cluster --write-out=table")));
+    public async Task AnswerAsync(Question question, ClusterSource source)
+    {
+        JsonObject answer;
+        await _turn.WaitAsync(question.Cancellation);
+        try
+        {
+            if (_points.Count == 0 || Stopwatch.GetElapsedTime(_polled) >= Interval)
+            {
+                await PollAsync(source, question.Cancellation);
+            }
 
-    public Task<bool> IsAllNetcdAsync(ClusterSource source, CancellationToken cancellation) =>
-        ReadAsync(source, () => _points[^1].Gauges.IsAllNetcd, cancellation);
+            answer = Json();
+        }
+        finally
+        {
+            _turn.Release();
+        }
+
+        await question.SendAsync(answer, source.Command(new ShellLine("endpoint status --cluster --write-out=table")));
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -65,24 +79,6 @@ internal sealed class PulseAnswers : IAsyncDisposable
         ["quota"] = member.QuotaBytes,
         ["alarms"] = Question.List(member.Status?.Alarms.Select(static alarm => alarm.Kind).Distinct() ?? []),
     };
-
-    private async Task<T> ReadAsync<T>(ClusterSource source, Func<T> read, CancellationToken cancellation)
-    {
-        await _turn.WaitAsync(cancellation);
-        try
-        {
-            if (_points.Count == 0 || Stopwatch.GetElapsedTime(_polled) >= Interval)
-            {
-                await PollAsync(source, cancellation);
-            }
-
-            return read();
-        }
-        finally
-        {
-            _turn.Release();
-        }
-    }
 
     private async Task PollAsync(ClusterSource source, CancellationToken cancellation)
     {

@@ -99,12 +99,7 @@ internal sealed class Question(
     public async Task<IStoreReader> OpenAsync(bool isScan = false) => Wrap(await BorrowAsync(isScan));
 
     public IStoreReader Wrap(IStoreReader store) => new DecryptingReader(
-        new PacedReader(
-            store,
-            store is ClusterReader && source is ClusterSource cluster
-                ? () => cluster.IsAllNetcdAsync(cancellation)
-                : null,
-            read => SendLineAsync("progress", read)),
+        new PacedReader(store, rests: store is ClusterReader, read => SendLineAsync("progress", read)),
         source.Objects.Encryption);
 
     /// <summary>Runs an action when the question ends.</summary>

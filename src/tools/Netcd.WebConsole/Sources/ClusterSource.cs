@@ -115,10 +115,6 @@ public sealed class ClusterSource(
         return lent.Reader;
     }
 
-    /// <summary>Returns whether the metrics of all members say that they run netcd.</summary>
-    internal Task<bool> IsAllNetcdAsync(CancellationToken cancellation) =>
-        Pulse.IsAllNetcdAsync(this, cancellation);
-
     /// <summary>Returns a new reader, which needs little memory. The caller disposes it.</summary>
     internal Task<ClusterReader> ConnectAsync(ClusterReaderOptions settings) => ClusterReader.ConnectAsync(
         Options,

@@ -5,15 +5,13 @@ using Netcd.Inspect.Reading;
 namespace Netcd.WebConsole.Sources;
 
 /// <summary>
-/// Reads from another reader, and reports how much it has read. A long read of a cluster rests again and again, so that
-/// the cluster's clients notice it less.
+/// Reads from another reader, and reports how much it has read. A long read of a cluster rests twice as long as it
+/// works, so that the cluster's clients do not notice it.
 /// </summary>
-/// <param name="store">The other reader.</param>
-/// <param name="isAllNetcd">Asks whether all members run netcd; null for a file, which needs no rest.</param>
-/// <param name="report">Receives the number of keys and changes so far.</param>
-internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNetcd, Func<long, Task> report)
-    : IStoreReader
+internal sealed class PacedReader(IStoreReader store, bool rests, Func<long, Task> report) : IStoreReader
 {
+    // The console's own work counts too, because it may run beside a member. Shorter rests delay other clients' puts.
+    private const int RestPerWork = 2;
     private const int KeysPerGarbageCheck = 256;
     private const int LargeValueBytes = 16 << 10;
 
@@ -24,12 +22,9 @@ internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNet
     private long _began = Stopwatch.GetTimestamp();
     private TimeSpan _stretch = FirstStretch;
 
-    // Null until a rest depends on it, so a short read asks nothing.
-    private bool? _isAllNetcd;
-
     public string Name => store.Name;
 
-    public IStoreReader Newest => new PacedReader(store.Newest, isAllNetcd, report);
+    public IStoreReader Newest => new PacedReader(store.Newest, rests, report);
 
     public IReadOnlyList<string> EarlierParts => store.EarlierParts;
 
@@ -51,7 +46,7 @@ internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNet
             yield return key;
             if (IsDue)
             {
-                await PauseAsync(isRest: true, withValues, cancellation);
+                await PauseAsync(rests, cancellation);
             }
         }
     }
@@ -66,7 +61,7 @@ internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNet
             yield return change;
             if (IsDue)
             {
-                await PauseAsync(isRest: false, withValues: true, cancellation);
+                await PauseAsync(isRest: false, cancellation);
             }
         }
     }
@@ -74,30 +69,22 @@ internal sealed class PacedReader(IStoreReader store, Func<Task<bool>>? isAllNet
     /// <summary>Does nothing, because the source owns the store.</summary>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>Returns the rest after some work. The console's own counts too: it may run beside a member.</summary>
-    /// <remarks>
-    /// Only a read of names from netcd is light. With values, or on Go etcd, a shorter rest delays other clients' puts.
-    /// </remarks>
-    internal static TimeSpan RestAfter(TimeSpan worked, bool isLight) =>
-        (worked < FirstStretch ? worked : FirstStretch) * (isLight ? 1 : 2);
-
     // A file's key index would make each collection slow.
     private void Count(StoredKey key)
     {
-        if ((_read++ % KeysPerGarbageCheck == 0 || key.Value.Length > LargeValueBytes) && isAllNetcd is not null)
+        if ((_read++ % KeysPerGarbageCheck == 0 || key.Value.Length > LargeValueBytes) && rests)
         {
             GarbageLimit.Enforce();
         }
     }
 
-    private async Task PauseAsync(bool isRest, bool withValues, CancellationToken cancellation)
+    private async Task PauseAsync(bool isRest, CancellationToken cancellation)
     {
         var worked = Stopwatch.GetElapsedTime(_began);
         await report(_read);
-        if (isRest && isAllNetcd is not null)
+        if (isRest)
         {
-            var isLight = !withValues && (_isAllNetcd ??= await isAllNetcd());
-            await Task.Delay(RestAfter(worked, isLight), cancellation);
+            await Task.Delay((worked < FirstStretch ? worked : FirstStretch) * RestPerWork, cancellation);
         }
 
         (_began, _stretch) = (Stopwatch.GetTimestamp(), Stretch);

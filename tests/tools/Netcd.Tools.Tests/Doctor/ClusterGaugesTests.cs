@@ -26,29 +26,6 @@ public sealed class ClusterGaugesTests
     }
 
     [Fact]
-    public void One_member_of_Go_etcd_or_of_an_unknown_program_means_that_not_all_run_netcd()
-    {
-        const string build = MetricNames.Build + "{version=\"0.2.0\"}";
-        var cluster = ObservedCluster.Saved();
-        bool IsAllNetcd() => ClusterGauges.Of(cluster.Observations, []).IsAllNetcd;
-
-        cluster.SetMetric(1, build, 1);
-        cluster.SetMetric(2, build, 1);
-        cluster.SetMetric(3, MetricNames.Runtime + "{server_go_version=\"go1.24.0\"}", 1);
-        Assert.StartsWith("Go etcd", ClusterGauges.Of(cluster.Observations, []).Members.Single(one => one.Endpoint == cluster[3].Endpoint).Program);
-        Assert.False(IsAllNetcd());
-
-        cluster.SetMetric(3, build, 1);
-        Assert.True(IsAllNetcd());
-
-        cluster[3].Metrics = [];
-        Assert.False(IsAllNetcd());
-
-        Array.ForEach([1, 2, 3], member => cluster.Fail(member));
-        Assert.False(IsAllNetcd());
-    }
-
-    [Fact]
     public void Members_stay_listed_when_all_fall_silent()
     {
         var cluster = new ObservedCluster();
