@@ -35,7 +35,7 @@ internal sealed class Convergence(World world)
     {
         world.Cluster.LookAtMembers();
         var runs = world.Cluster.Members.Select(member => world.Cluster.MachineOf(member).Run).ToList();
-        return runs.Count > 0 && runs.TrueForAll(run => run is { IsServing: true } && run.Process.PausedUntil <= world.Now)
+        return runs.Count > 0 && runs.TrueForAll(run => run is { IsServing: true, IsStopping: false } && run.Process.PausedUntil <= world.Now)
             && runs.OfType<MemberRun>().Select(static run => run.Member).ToList() is var members
             && members.Find(static member => member.Leader == member.Id) is { } leader
             && leader.Store.Backend.ConsistentTerm == leader.Term

@@ -66,6 +66,9 @@ internal sealed class MemberRun : IAccessLogOutput
 
     public Machine Machine { get; }
 
+    /// <summary>Whether it was told to stop. A leader then serves for up to 7 s more, while it looks for a successor.</summary>
+    public bool IsStopping => _isStopping;
+
     public SimDisk Disk { get; }
 
     /// <summary>Post to it whatever must run in the member, such as the call of a handler.</summary>
