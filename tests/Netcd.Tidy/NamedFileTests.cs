@@ -66,7 +66,7 @@ public sealed partial class NamedFileTests
         var tests = string.Concat(
             Checkout.Sources.Where(file => file.StartsWith("tests/", StringComparison.Ordinal)).Select(Checkout.Text));
         var rows = Checkout.Lines("docs/developers/shortcuts.md")
-            .Where(line => line.StartsWith('|') && !line.StartsWith("| shortcut |", StringComparison.Ordinal)
+            .Where(line => line.StartsWith('|') && !line.StartsWith("| file |", StringComparison.Ordinal)
                 && !line.StartsWith("| ---", StringComparison.Ordinal))
             .ToList();
         Assert.NotEmpty(rows);

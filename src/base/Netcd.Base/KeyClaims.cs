@@ -4,6 +4,10 @@ namespace Netcd.Base;
 /// Tracks the callers that share a key in the queue of a lock or an election. The key's name depends only on the lease,
 /// so a caller that gives up must not delete it while another one waits with it or owns it. Thread safe.
 /// </summary>
+/// <remarks>
+/// The last caller that waits deletes the newest such key, unless it was granted. A call succeeds only if its key still
+/// has its create revision. Calls at other members are not known, as in etcd.
+/// </remarks>
 /// <param name="remembersOwners">
 /// Whether a key stays owned until <see cref="Release"/>. Otherwise it is forgotten when no caller waits.
 /// </param>

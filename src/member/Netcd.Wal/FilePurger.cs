@@ -10,6 +10,7 @@ namespace Netcd.Wal;
 /// names sort by age. Files with names that no member gives are left alone. Source: etcd's
 /// client/pkg/fileutil/purge.go.
 /// </summary>
+/// <remarks>A file is freed in steps only after its deletion is durable, and only if nobody reads it.</remarks>
 public static class FilePurger
 {
     // The share grows with the excess, so a gradual purge keeps up with any writer.

@@ -8,6 +8,9 @@ namespace Netcd.Wal;
 /// Deletes old segments of a log at a pace that its syncs hardly notice. A put waits for up to five syncs in a row, so
 /// it takes 60 ms if each of them meets a step of freeing. One thread calls the methods; any may read the properties.
 /// </summary>
+/// <remarks>
+/// It takes one step in a tick, but does not pause while more than three other segments are to go, or room is short.
+/// </remarks>
 /// <param name="disk">The disk with the log.</param>
 /// <param name="directory">The log's directory.</param>
 /// <param name="filesMax">How many segments to keep; 0 means no limit.</param>

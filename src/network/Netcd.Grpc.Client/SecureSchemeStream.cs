@@ -8,6 +8,7 @@ namespace Netcd.Grpc.Client;
 /// only for http URLs, but Go's server shows a handler the client's certificate only if the scheme is https. Owns the
 /// inner stream. Supports one reader and one writer at a time.
 /// </summary>
+/// <remarks>It follows the frames across writes, and changes only the byte after the method.</remarks>
 internal sealed class SecureSchemeStream(Stream inner) : AsyncStream
 {
     // RFC 9113 sections 3.4 and 4.1: the preface, and a frame's header with 3 bytes of length and then the type.

@@ -8,6 +8,9 @@ namespace Netcd.Proxy;
 /// Provides a member's header for the responses that the proxy makes without one. Some clients reconnect whenever the
 /// cluster ID changes. Concurrent callers share one request. Thread safe.
 /// </summary>
+/// <remarks>
+/// It asks a member every time. An old header does no harm, because clients cannot continue from these responses.
+/// </remarks>
 internal sealed class MemberHeaders(EtcdClient client, TimeProvider time)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(2);

@@ -7,6 +7,10 @@ namespace Netcd.Live;
 /// <remarks>
 /// A part is one <see cref="KeyStep"/> long. The distance between the keys of a page gives the step, and it grows while
 /// the parts have few keys.
+/// <para>
+/// A server counts all keys up to the end of each request. The parts leave no gap, and are read at one revision, so a
+/// wrong guess of their size only costs time.
+/// </para>
 /// </remarks>
 internal sealed class PageBounds(KeySpan whole)
 {

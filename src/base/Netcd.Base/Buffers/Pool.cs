@@ -9,6 +9,7 @@ namespace Netcd.Base.Buffers;
 /// burst of long requests would stay in memory for hours. A server therefore keeps its long arrays apart, and drops
 /// them all at intervals. Thread safe.
 /// </summary>
+/// <remarks>Only idle arrays are dropped, and any pool takes back one that was in use.</remarks>
 public static class Pool
 {
     private const int LengthMax = 1 << 30;

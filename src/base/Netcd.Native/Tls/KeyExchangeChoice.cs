@@ -7,6 +7,7 @@ namespace Netcd.Native.Tls;
 /// Asks a client of TLS 1.3 for a quicker kind of key, if it has only sent keys of P-384 or P-521 but supports
 /// P-256. That takes one more round trip. OpenSSL 3.0 needs 3 ms for P-384, and 0.1 ms for X25519.
 /// </summary>
+/// <remarks>It does so only if the system's security level allows P-256.</remarks>
 internal static unsafe class KeyExchangeChoice
 {
     // The numbers of extensions and groups in RFC 8446.

@@ -14,6 +14,10 @@ namespace Netcd.Api.Access;
 /// authentication may be on when the request is carried out. Upstream: AuthInfoFromCtx in
 /// server/etcdserver/v3_server.go.
 /// </summary>
+/// <remarks>
+/// The bytes of the last certificate's name are kept. The name and its bytes are replaced as one, and the name is
+/// compared at each call.
+/// </remarks>
 /// <param name="member">The member, which has the users and roles.</param>
 /// <param name="tokens">Checks the tokens.</param>
 /// <param name="trustsCertificates">--client-cert-auth: whether the common name of a client certificate is a user

@@ -6,6 +6,10 @@ namespace Netcd.Api.Access;
 /// Calls whose token comes from a login that this member has not applied yet. They wait for a limited time, and their
 /// number is limited. Then they continue in their original order, whether the login has been applied or not.
 /// </summary>
+/// <remarks>
+/// The size and depth of a request are checked before it waits. It is not proposed if its client has given up, and an
+/// exception fails only that call.
+/// </remarks>
 internal sealed class TokenWaits(ITokenProvider tokens, TimeProvider time) : IDisposable
 {
     private readonly Lock _lock = new();

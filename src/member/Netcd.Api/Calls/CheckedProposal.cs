@@ -14,6 +14,10 @@ namespace Netcd.Api.Calls;
 /// A request that is checked at a read index before it is proposed. That is needed if some members would apply it even
 /// if it is forbidden, or if it may exceed a key limit. Its steps run one after the other.
 /// </summary>
+/// <remarks>
+/// The check can only lead to a refusal. The entry names the auth revision that was checked, so all members refuse it
+/// if that has changed.
+/// </remarks>
 internal sealed class CheckedProposal(
     ProposalMethod method,
     ApiContext api,

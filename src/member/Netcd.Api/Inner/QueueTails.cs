@@ -7,6 +7,9 @@ namespace Netcd.Api.Inner;
 /// For each name of a lock or an election, the key of this member's latest call, while that call waits. It is only a
 /// guess at a key ahead of the next call, which spares that call a search of the whole queue. Thread safe.
 /// </summary>
+/// <remarks>
+/// A call waits for that key only if a read shows that it is older. The search follows when it is gone.
+/// </remarks>
 internal sealed class QueueTails
 {
     private readonly Dictionary<ByteString, ByteString> _tails = [];

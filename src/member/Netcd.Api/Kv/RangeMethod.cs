@@ -19,6 +19,10 @@ namespace Netcd.Api.Kv;
 /// A read that turns out to take more work starts again on a worker. Responses over 64 KiB are read from the store
 /// while the client receives them.
 /// </summary>
+/// <remarks>
+/// Brief limits the work, not the answer: 101 records, about 1,000 keys or changes for the walk and for the count, and
+/// no sort by value. A loop reads for 5 ms in one step.
+/// </remarks>
 internal sealed class RangeMethod(ApiContext api)
     : ApiUnaryMethod(api, Rpc.KvRange, RequestShapes.RangeRequest), IReadMethod
 {

@@ -20,6 +20,10 @@ namespace Netcd.Api.Kv;
 /// or shrinks, so that a chunk is about as long as the largest request. All chunks except the last contain only kvs.
 /// Upstream (3.7): rangeStream in server/etcdserver/v3_server.go.
 /// </summary>
+/// <remarks>
+/// Each chunk is a read of its own, so orders other than that of the keys are refused, and a compaction ends the stream
+/// with its error.
+/// </remarks>
 internal sealed class RangeStreamCall : PumpedCall, IReadWaiter
 {
     private const int RangeResponseField = 1;

@@ -8,6 +8,7 @@ namespace Netcd.Api.Leases;
 /// requests for the same lease are only counted, and answered together with the first. etcd's client repeats unanswered
 /// requests every half second, so the queue of a slow member would otherwise grow without end.
 /// </summary>
+/// <remarks>The shared renewal begins after all of its requests have arrived.</remarks>
 internal sealed class WaitingLeases
 {
     private readonly Queue<LeaseId> _order = new();

@@ -13,6 +13,10 @@ namespace Netcd.Api.Validation;
 /// Like etcd, it visits a list's deletes, then its nested transactions, then its puts. Each operation claims its keys,
 /// and a put fails if its key is claimed. While the second branch of a nested transaction is visited, the claims of
 /// the first are lifted. The shorter branch is the first, so a claim is lifted at most once for each bit of the length.
+/// <para>
+/// The two branches of the request itself are never compared with each other. Up to 128 plain puts pass at once if the
+/// hashes of their keys differ.
+/// </para>
 /// </remarks>
 internal sealed class TxnOverlap
 {

@@ -4,6 +4,7 @@ namespace Netcd.Api.Wire;
 /// Recognizes the requests that clients really send, in a third of the time that <see cref="WireCheck"/> takes: in the
 /// canonical form, not deeply nested, with field numbers below 16, and without strings or lists of numbers.
 /// </summary>
+/// <remarks>It can only accept a request, and leaves all others to the full check.</remarks>
 internal static class UsualRequest
 {
     public const int Unusual = -1;

@@ -13,6 +13,8 @@ namespace Netcd.Api.Wire;
 /// The rules are those of gogo/protobuf's generated Unmarshal and skip functions (api/etcdserverpb/rpc.pb.go),
 /// including their quirks: a field number is the low 32 bits of the tag, field numbers inside an unknown group are
 /// ignored, and a packed list may be longer than its own length as long as it stays inside the message.
+/// So a canonical request goes into the log as it is. <see cref="CanonicalForm"/> rewrites any other before a handler
+/// sees it.
 /// </remarks>
 [StructLayout(LayoutKind.Auto)]
 internal ref struct WireCheck

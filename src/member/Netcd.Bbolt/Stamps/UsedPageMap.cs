@@ -16,6 +16,10 @@ namespace Netcd.Bbolt.Stamps;
 /// <remarks>
 /// The map lies in chunks, on pages that no tree reaches, so bbolt takes them for free. A commit copies the chunks that
 /// it changes to new pages, as it does with those of a tree. A chunk of 4 KiB covers 128 MiB.
+/// <para>
+/// The chunks have checksums, and are written in the transaction that they describe. A commit of any other program
+/// erases the reference to them.
+/// </para>
 /// </remarks>
 internal sealed class UsedPageMap(int pageSizeBytes)
 {

@@ -10,6 +10,7 @@ namespace Netcd.Bbolt.Walking;
 /// A walk reads the page cache. This checks afterwards that the device has the same pages. It reads the file in order,
 /// and compares sums, so it needs no page in the cache. The state's transaction must stay open. Not thread safe.
 /// </summary>
+/// <remarks>A page's checksum begins with its number, so swapped pages change a sum too.</remarks>
 public sealed class DeviceCheck
 {
     private readonly IDiskFile _file;

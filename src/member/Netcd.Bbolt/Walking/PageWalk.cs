@@ -13,6 +13,10 @@ namespace Netcd.Bbolt.Walking;
 /// </summary>
 /// <remarks>
 /// The children of many neighbouring branches form one list, so the walk knows far ahead which pages it needs.
+/// <para>
+/// Read-ahead is only a hint, and shrinks to single leaves where they are scattered. A backend that is written to
+/// before the walk searches for the free pages itself.
+/// </para>
 /// </remarks>
 public sealed class PageWalk
 {

@@ -7,6 +7,7 @@ namespace Netcd.Bbolt.Writing;
 /// nothing. Any other leaf is written again with its remaining values, and so is the neighbour that
 /// <see cref="Rebalancer"/> merges it with. Use it on one thread, while the bucket's transaction is open.
 /// </summary>
+/// <remarks>The estimate only decides when to commit, within the limits of the store's page budget.</remarks>
 public ref struct DeletionMeter
 {
     private readonly PageSource _source;

@@ -9,6 +9,10 @@ namespace Netcd.Bbolt.Writing;
 /// whole leaf is deleted, the branches keep their shape until the commit rebalances and spills. The key range of the
 /// leaf that was written last therefore stays known, and the next write nearby finds it without a search from the root.
 /// </summary>
+/// <remarks>
+/// A leaf that loses all its keys is freed without being copied, after its keys were compared with the deletions one by
+/// one.
+/// </remarks>
 internal sealed class WriteTree
 {
     // Rewriting a leaf with fewer overflow pages leaves a gap that is small beside a transaction of megabytes.

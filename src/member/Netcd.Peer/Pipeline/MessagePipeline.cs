@@ -9,6 +9,7 @@ namespace Netcd.Peer.Pipeline;
 /// Sends messages as single requests (rafthttp's pipeline), for a peer that has not opened its streams yet or may have
 /// closed them, and for remotes. Thread safe.
 /// </summary>
+/// <remarks>Proposals and reads move between pipeline and stream, but none is sent again after two seconds.</remarks>
 internal sealed class MessagePipeline : IAsyncDisposable
 {
     private readonly PeerLink _peer;

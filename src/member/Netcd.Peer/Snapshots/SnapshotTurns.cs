@@ -6,6 +6,7 @@ namespace Netcd.Peer.Snapshots;
 /// Lets only one snapshot be received at a time: that of the newest term. A leader that hangs while it sends one must
 /// not prevent the next leader from sending its own. Thread safe.
 /// </summary>
+/// <remarks>An incomplete file never gets its name, and its sender is told of the failure.</remarks>
 internal sealed class SnapshotTurns
 {
     private readonly Lock _gate = new();

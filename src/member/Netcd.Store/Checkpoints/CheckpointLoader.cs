@@ -14,6 +14,10 @@ namespace Netcd.Store.Checkpoints;
 /// <summary>
 /// Opens a store from the checkpoint that its database names, and from the records after it. It changes no file.
 /// </summary>
+/// <remarks>
+/// It takes only the checkpoint that the last commit names, and only if no compaction has passed it (ADR 20). The scrub
+/// compares it with the database later.
+/// </remarks>
 internal sealed class CheckpointLoader(Backend backend, Lessor? lessor, CheckpointOptions options)
 {
     private readonly LessorKeys _leases = new(lessor);

@@ -7,6 +7,7 @@ using Netcd.Store.Storage;
 namespace Netcd.Store.Checksums;
 
 /// <summary>Changes the buckets of a file, and keeps its seal up to date.</summary>
+/// <remarks>It updates the sums without reading the file. Each scan, scrub, hash and copy adds them up anew.</remarks>
 /// <param name="seal">The seal before the changes.</param>
 internal sealed class SealedWriter(Seal seal)
 {

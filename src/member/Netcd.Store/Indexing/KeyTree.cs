@@ -18,6 +18,8 @@ namespace Netcd.Store.Indexing;
 /// </code>
 /// A leaf's prefix is what the separators around it have in common, so every key that can ever belong to it begins with
 /// it.
+/// The writer remembers its last leaf. That leaf's bounds are compared with each key, and forgotten at every split or
+/// merge.
 /// </remarks>
 internal sealed partial class KeyTree
 {

@@ -5,7 +5,10 @@ using Netcd.Base.TestBuilds;
 namespace Netcd.Store.Indexing;
 
 /// <summary>Tombstones that no compaction has dropped yet, in revision order, with their keys. Writer only.</summary>
-/// <remarks>Records follow each other in segments: main i64 | sub i32 | key length i32 | CRC u32 | key.</remarks>
+/// <remarks>
+/// Records follow each other in segments: main i64 | sub i32 | key length i32 | CRC u32 | key. A segment knows its last
+/// revision, so a search skips whole segments.
+/// </remarks>
 internal sealed class TombstoneQueue
 {
     private const int HeaderBytes = 20;

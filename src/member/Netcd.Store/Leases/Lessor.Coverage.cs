@@ -7,6 +7,7 @@ namespace Netcd.Store.Leases;
 /// <content>
 /// Whether permissions cover all keys of a lease. Each put and each renewal asks that, so a large lease remembers the
 /// permissions that did, until it gets a key that they do not cover.
+/// Permissions never change, but are replaced. A check that a new key has overtaken is not remembered.
 /// </content>
 public sealed partial class Lessor
 {

@@ -16,6 +16,7 @@ namespace Netcd.Store.Mvcc;
 /// key's first record only, and counts from there.
 /// Each slice of the index is kept as a run of varints: distance to the previous main revision, then 2 * sub revision +
 /// tombstone, and the checksum. That takes about 8 bytes for a revision, for which the index has freed 56.
+/// A hash skips the records that wait here, and a start finds them again.
 /// </remarks>
 internal sealed class DeadRevisions
 {

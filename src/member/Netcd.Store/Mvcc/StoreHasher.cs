@@ -10,6 +10,10 @@ namespace Netcd.Store.Mvcc;
 /// The hash that corruption checks compare (upstream: server/storage/mvcc/hash.go): CRC-32C over the bucket's name,
 /// then over key and value of every record up to a revision, without those that compaction has removed or will remove.
 /// </summary>
+/// <remarks>
+/// It skips a set of dead revisions, where etcd keeps a set of live ones. No slice of compaction runs while the set is
+/// collected. If no key is left, the hash waits for the compaction, and a start skips its corruption check.
+/// </remarks>
 internal sealed class StoreHasher
 {
     // Finding a record takes as long as hashing this many bytes.

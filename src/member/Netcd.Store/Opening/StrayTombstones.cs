@@ -16,6 +16,10 @@ namespace Netcd.Store.Opening;
 /// written     put v1, tombstone, put v1, put v2, put v3
 /// in the file         tombstone,                 put v3
 /// </code>
+/// <para>
+/// They are below an accepted compaction, which would delete them anyway. A start looks for them only if the index has
+/// met a gap.
+/// </para>
 /// </remarks>
 internal static class StrayTombstones
 {

@@ -8,6 +8,10 @@ namespace Netcd.Store.Ranges;
 /// A stored KeyValue without its value: the bytes before field 5 and those after it. Fields ascend in stored bytes, so
 /// the two parts together are the canonical encoding.
 /// </summary>
+/// <remarks>
+/// The value is cut out where the usual order of fields has it, and any other record is read field by field. The reader
+/// still compares the whole record with its checksum, after it has taken the length and copied the name.
+/// </remarks>
 [StructLayout(LayoutKind.Auto)]
 internal readonly ref struct KeysOnlyRecord
 {

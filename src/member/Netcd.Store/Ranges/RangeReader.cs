@@ -9,6 +9,7 @@ namespace Netcd.Store.Ranges;
 /// Reads ranges. The order of steps makes a read correct during writes and compactions, without a lock: determine the
 /// revision, pin a view, search the index, check that the revision is still not compacted, then locate the records.
 /// </summary>
+/// <remarks>A compaction raises the compact revision before it removes anything.</remarks>
 internal static class RangeReader
 {
     // Limits of a brief read. Finding and copying a record takes about half a microsecond, and passing a key of the

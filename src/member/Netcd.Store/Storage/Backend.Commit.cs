@@ -15,6 +15,7 @@ namespace Netcd.Store.Storage;
 /// <remarks>
 /// The background loop commits in steps: it freezes the buffer, writes it, and replaces the view. It holds no lock
 /// between them. Anybody else who needs the file first finishes that commit, so nobody waits for the loop.
+/// The buffer is frozen between two entries, and committed with the index of the last one. The log has the rest.
 /// </remarks>
 public sealed partial class Backend
 {

@@ -11,6 +11,9 @@ namespace Netcd.Store.Storage;
 /// Writes one state of the backend densely to an empty database, and then the changes made in the meantime. Each state
 /// is a round of several pieces, and each piece is a transaction.
 /// </summary>
+/// <remarks>
+/// A new leaf begins after one with large values. bbolt allows a leaf with one key, and the order of keys is the same.
+/// </remarks>
 /// <param name="target">The empty database.</param>
 internal sealed class BackendCopy(BboltDatabase target)
 {

@@ -12,6 +12,7 @@ namespace Netcd.Store.Storage;
 /// Changes made in the meantime are copied afterwards, in rounds. Only the last and smallest round delays commits, and
 /// it does not delay writers. The new file then takes the old one's name.
 /// </summary>
+/// <remarks>A leader's snapshot ends the job between two steps, and deletes its file.</remarks>
 internal sealed class DefragmentJob(Backend backend, bool isAutomatic) : ILoop
 {
     // Held for a step, and by whoever cancels the job. Guards all fields.

@@ -8,6 +8,7 @@ namespace Netcd.Store.Storage;
 /// A job that frees the old file of a defragmentation. That takes a sync for every few megabytes, and <c>etcdctl</c>
 /// waits only five seconds for its answer.
 /// </summary>
+/// <remarks>The file shrinks only after the rename is durable, and only if nobody reads it.</remarks>
 /// <param name="database">The old file.</param>
 /// <param name="mayPause">Called after each step.</param>
 /// <param name="earlier">The job before this one in the lane. It is disposed with this one.</param>

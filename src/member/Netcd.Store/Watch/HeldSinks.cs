@@ -7,6 +7,7 @@ namespace Netcd.Store.Watch;
 /// Lets the notifier send the first few responses of a round itself, because waking another thread costs more than
 /// sending them. Other threads send the rest, while the notifier goes on. Notifier only.
 /// </summary>
+/// <remarks>The responses only wait in their stream's queue until the round ends.</remarks>
 internal sealed class HeldSinks
 {
     public const int ResponsesMax = 4;

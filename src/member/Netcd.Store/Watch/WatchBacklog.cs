@@ -6,6 +6,10 @@ namespace Netcd.Store.Watch;
 /// The messages of one stream for which its sink has no room yet, in order. They keep the stream's watchers synced
 /// while a large event is on its way, so that a compaction does not cancel them. Notifier only.
 /// </summary>
+/// <remarks>
+/// The backlog is limited in bytes too. A watcher without room keeps the revision of its first missed event, and reads
+/// history from there. A compaction in between cancels it, so no event is lost in silence.
+/// </remarks>
 /// <param name="all">The bodies in the backlogs of all streams.</param>
 /// <param name="options">The limits.</param>
 internal sealed class WatchBacklog(HeldBodies all, WatchHubOptions options)

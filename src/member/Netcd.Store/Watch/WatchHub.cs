@@ -15,6 +15,7 @@ namespace Netcd.Store.Watch;
 /// Three parties use this. The applier (<see cref="Append"/>, <see cref="NotifyUpTo"/>, <see cref="Reset"/>) never
 /// waits, and copies only what a watcher may want. Any thread may post requests through streams. The notifier owns
 /// everything else. Between its rounds, the applier may do a little of its work: see <see cref="NotifyHere"/>.
+/// It then holds the notifier's lock, and stops at the first revision that is not small, where the notifier continues.
 /// </remarks>
 public sealed class WatchHub : ILoop, IDisposable
 {

@@ -4,7 +4,10 @@ using Netcd.Store.Indexing;
 
 namespace Netcd.Store.Watch;
 
-/// <content>Handling of the requests from streams.</content>
+/// <content>
+/// Handling of the requests from streams. A progress request waits for watchers that are behind, where etcd drops it.
+/// It is answered only when all watchers of the stream are synced, and behind their events.
+/// </content>
 internal sealed partial class WatchNotifier
 {
     private const string EmptyRangeReason = "mvcc: watcher range is empty";

@@ -11,6 +11,10 @@ namespace Netcd.Wal.Records;
 /// Looks at what follows the last readable record of a log, and tells damage from a torn write. Both can leave valid
 /// records there, because the sectors of one write reach the disk in any order. docs/formats/wal.md has the rules.
 /// </summary>
+/// <remarks>
+/// It reads only as far as the file system has data, because space that was never written reads as zeros. If the file
+/// system does not tell, it reads the whole segment.
+/// </remarks>
 internal sealed class SegmentTail
 {
     // A record may end in zeros that the file system keeps as a hole. This covers the longest usual request.

@@ -10,6 +10,10 @@ namespace Netcd.Wal.Segments;
 /// <see cref="ZeroStep"/> fills a window ahead of the write position with zeros, because fdatasync must also commit the
 /// file system's metadata if blocks are written for the first time (measured for 4 KiB: 309 against 201 microseconds).
 /// </summary>
+/// <remarks>
+/// Another thread writes the zeros. The appender claims its bytes first, and only the appender syncs, so it gets every
+/// error of the disk.
+/// </remarks>
 internal sealed class Segment(SegmentName name, string path, IDiskFile file, long zeroedTo) : IDisposable
 {
     // One step must not delay an append for long: writing 256 KiB to the page cache takes about 0.1 ms.

@@ -12,6 +12,7 @@ namespace Netcd.Wal.Snapshots;
 /// leader, <c>%016x.snap.db</c> (index). Only the methods for the start keep state; several loops may call the others.
 /// Source: etcd's server/etcdserver/api/snap.
 /// </summary>
+/// <remarks>A start deletes received databases only after the snapshot files that could need them later.</remarks>
 public sealed class SnapshotDirectory(IDisk disk, string directory, PhaseTimer? phases = null)
 {
     private const string Suffix = ".snap";

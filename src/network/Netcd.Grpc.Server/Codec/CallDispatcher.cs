@@ -11,6 +11,10 @@ namespace Netcd.Grpc.Server.Codec;
 /// Starts unary calls, streams and web requests for the codec's requests, and forwards events to them. Everything runs
 /// on the connection's owner.
 /// </summary>
+/// <remarks>
+/// A socket's thread is the owner only for 5 ms, and only while a constant bounds each step (ADR 19). Otherwise a
+/// worker becomes the owner, between two frames.
+/// </remarks>
 internal sealed class CallDispatcher : IHttp2Handler
 {
     // Closing a connection, changing its window and taking its replies all take time for each stream.

@@ -10,6 +10,10 @@ namespace Netcd.Grpc.Server.Codec;
 /// the pipe while it waits for more, because any new bytes show that the client is alive. Used only by the owner,
 /// except for the input notification and <see cref="IsGivenUp"/>.
 /// </summary>
+/// <remarks>
+/// Such bytes are read before anything more is sent, so they wait for one flush at most. Deadlines count from their
+/// arrival, and resets in them count at once.
+/// </remarks>
 internal sealed class InputReader(PipeReader pipe, Action onInput)
 {
     // Maximum number of bytes that may stay in the pipe while it waits for more. The connection's window lets half

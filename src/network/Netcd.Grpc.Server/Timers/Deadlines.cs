@@ -5,6 +5,7 @@ namespace Netcd.Grpc.Server.Timers;
 /// ticks, so that an idle server with thousands of connections wakes once per second instead of fifty times. Thread
 /// safe.
 /// </summary>
+/// <remarks>Times are rounded up, and one lock covers the move between the wheels.</remarks>
 internal sealed class Deadlines : IDisposable
 {
     private static readonly TimeSpan FineTick = TimeSpan.FromMilliseconds(20);

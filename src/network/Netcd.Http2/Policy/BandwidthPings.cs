@@ -6,6 +6,10 @@ namespace Netcd.Http2.Policy;
 /// Lets the answer to a Go client's bandwidth PING leave with the next response (ADR 13). That client sends one after
 /// any data, unless one is unanswered. So each short call would cost two more packets, and wake both sides once more.
 /// </summary>
+/// <remarks>
+/// Only the client's window depends on the answer. It leaves at once if a response waits for the connection's window,
+/// and otherwise within 6 s.
+/// </remarks>
 internal struct BandwidthPings
 {
     // The client averages its first ten round trips. Later ones replace nine tenths of its estimate, so it forgets a

@@ -10,6 +10,9 @@ namespace Netcd.Proxy.Kv;
 /// (server/proxy/grpcproxy/cache/store.go), it uses what it knows only for <see cref="ProxyLimits.CacheAgeMax"/>.
 /// Thread safe.
 /// </summary>
+/// <remarks>
+/// A response that a write has overtaken is not cached. Written keys are cut to a length that no cached key reaches.
+/// </remarks>
 internal sealed class RangeCache(TimeProvider clock)
 {
     private readonly Lock _lock = new();

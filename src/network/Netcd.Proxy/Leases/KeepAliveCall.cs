@@ -13,6 +13,7 @@ namespace Netcd.Proxy.Leases;
 /// a client that does not read are held back, but the renewals continue until the TTL has passed. A client that closes
 /// its side gets its remaining answers, and then the status OK, as from a member.
 /// </summary>
+/// <remarks>If a renewal is older than a request, its answer has a TTL that is that much shorter.</remarks>
 /// <param name="client">The members' client with the caller's metadata.</param>
 /// <param name="output">Receives the answers.</param>
 /// <param name="time">The clock.</param>

@@ -5,6 +5,12 @@ using Netcd.Proxy.Kv;
 namespace Netcd.Proxy.Leasing;
 
 /// <summary>The keys that this proxy owns. Source: client/v3/leasing/cache.go. Thread safe.</summary>
+/// <remarks>
+/// It answers linearizable reads from memory only under an owner key that it has just created. Readers wait for writes.
+/// A write of unknown outcome or order gives the key up, and a failed acquisition ends the session, unless a member
+/// refused it in known words. Writes need no session. The session ends within seconds when the members refuse the
+/// proxy's reads.
+/// </remarks>
 internal sealed class LeasedKeys(TimeProvider time)
 {
     // After another client has requested a key, the proxy does not acquire it again for this time.

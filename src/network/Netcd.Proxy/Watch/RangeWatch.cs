@@ -8,6 +8,9 @@ namespace Netcd.Proxy.Watch;
 /// All watchers of one range, with the broadcasts that serve them. There are usually few broadcasts, because those that
 /// have caught up are merged. Source: server/proxy/grpcproxy/watch_broadcasts.go. Thread safe.
 /// </summary>
+/// <remarks>
+/// A watcher tries only 16 broadcasts for sharing. If it finds none, it gets its own watch at the members.
+/// </remarks>
 /// <param name="client">The members' client, within the proxy's namespace.</param>
 /// <param name="metrics">The proxy's metrics.</param>
 /// <param name="time">The clock.</param>

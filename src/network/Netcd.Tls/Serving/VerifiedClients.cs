@@ -9,6 +9,9 @@ namespace Netcd.Tls.Serving;
 /// opens dozens of connections with the same certificate. Every handshake still proves that the client has the key.
 /// Thread safe.
 /// </summary>
+/// <remarks>
+/// An entry ends when the validity of one of its certificates begins or ends. The caller checks revocation each time.
+/// </remarks>
 /// <param name="options">The allowed names.</param>
 /// <param name="authorities">The trusted CAs; null for the system's.</param>
 /// <param name="time">The clock.</param>

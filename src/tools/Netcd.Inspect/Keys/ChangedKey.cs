@@ -5,6 +5,9 @@ using Netcd.Inspect.Reading;
 namespace Netcd.Inspect.Keys;
 
 /// <summary>A key that differs between two revisions of one store.</summary>
+/// <remarks>
+/// In a comparison by changes, the first change of a key tells whether it existed, and the last whether it exists.
+/// </remarks>
 /// <param name="Key">The key.</param>
 /// <param name="Existed">Whether it existed at the first revision.</param>
 /// <param name="Exists">Whether it exists at the second one.</param>

@@ -4,7 +4,10 @@ using Netcd.Inspect.Reading;
 namespace Netcd.Inspect.Keys;
 
 /// <summary>Reads one <see cref="FolderListing"/>, and lets the server count as few keys as it can.</summary>
-/// <remarks>A large folder is read in parts of one <see cref="KeyStep"/>. No part ends inside a subfolder.</remarks>
+/// <remarks>
+/// A large folder is read in parts of one <see cref="KeyStep"/>. No part ends inside a subfolder. The parts leave no
+/// gap, and all reads of a listing are at one revision.
+/// </remarks>
 internal sealed class FolderWalk(IStoreReader reader, FolderRequest request)
 {
     private const int PathBytesMax = 1 << 20;

@@ -10,6 +10,7 @@ namespace Netcd.Inspect.Past;
 /// Sums up all stored revisions by the group of their key. Changes do not come in key order, so each group needs a row
 /// until the end. If there are too many, it keeps the groups with certain hashes, and reads again for the others.
 /// </summary>
+/// <remarks>Each row is counted whole in one pass.</remarks>
 /// <param name="reader">The store.</param>
 /// <param name="kinds">Describes the objects whose writers are counted.</param>
 /// <param name="groupOf">Returns the name of a key's group; null to leave the key out.</param>

@@ -11,6 +11,9 @@ namespace Netcd.Inspect.Past;
 /// Sums up the folders in which no key was replaced or deleted. Their current keys are all that is stored of them, and
 /// those come in order, so one read is enough for any number of folders.
 /// </summary>
+/// <remarks>
+/// A folder with the same hash as that of a replaced or deleted key is left to <see cref="PastTally"/>.
+/// </remarks>
 /// <param name="reader">The store.</param>
 /// <param name="span">The keys.</param>
 /// <param name="state">The store's state, with the revision that counts as current.</param>

@@ -8,6 +8,10 @@ namespace Netcd.Kubernetes.Traces;
 /// time in <c>managedFields</c>. But a write through the subresource <c>scale</c> leaves an entry without a time, so
 /// objects with such an entry are compared with their previous revision.
 /// </summary>
+/// <remarks>
+/// It remembers the previous revision of at most 100,000 such objects. For others, it names the manager without a time
+/// together with the latest one.
+/// </remarks>
 /// <param name="kinds">Describes the objects.</param>
 /// <param name="objectsMax">The most objects to remember. For others, it names both kinds of managers.</param>
 public sealed class WriterTrail(KindTable kinds, int objectsMax = 100_000)

@@ -5,6 +5,7 @@ namespace Netcd.Offline.Continuous;
 /// before another is built. Until then they stay, because commands read one revision many times.
 /// Thread safe.
 /// </summary>
+/// <remarks>A database serves all its revisions, because those of a backup never change.</remarks>
 /// <typeparam name="T">A database.</typeparam>
 internal sealed class DatabaseCache<T> : IAsyncDisposable
     where T : class, IAsyncDisposable

@@ -6,7 +6,10 @@ namespace Netcd.WebConsole.Sources;
 /// <summary>
 /// Keeps the answers that take a read of the whole store, so that a click does not repeat it. Thread safe.
 /// </summary>
-/// <remarks>An answer says when it was read. The parameter <c>fresh</c> asks for a new one.</remarks>
+/// <remarks>
+/// An answer says when it was read. The parameter <c>fresh</c> asks for a new one. The answers contain no values, and a
+/// restore drops them all.
+/// </remarks>
 internal sealed class AnswerCache(TimeProvider time)
 {
     private const int AnswersMax = 16;

@@ -3,6 +3,10 @@ using Netcd.Inspect.Keys;
 namespace Netcd.WebConsole.Sources;
 
 /// <summary>Passes the hints of the latest listings on to the questions that follow them. Thread safe.</summary>
+/// <remarks>
+/// A hint is used only once, within a second, for the same source and revision. The listing is then of the hint's
+/// revision.
+/// </remarks>
 internal sealed class FolderHints(TimeProvider time)
 {
     private const int HintsMax = 8;

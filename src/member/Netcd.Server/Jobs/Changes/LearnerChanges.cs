@@ -14,6 +14,16 @@ namespace Netcd.Server.Jobs.Changes;
 /// Adds and lists learners. Each member checks a change only when it applies it, and etcd 3.5 and 3.6 check learners
 /// differently. So the log must get only entries that all members decide alike. Thread safe.
 /// </summary>
+/// <remarks>
+/// netcd members accept a second learner that netcd has added, whatever their flag says. The member that was asked has
+/// counted the learners, and a netcd leader confirms that they have not changed. A snapshot keeps the entry from later
+/// readers. Below cluster version 3.6, a leader replaces a second learner that etcd 3.6 has forwarded by an entry that
+/// all members refuse, because only etcd would accept it.
+/// <para>
+/// An update lists a learner again only if all members list it afterwards. Under an etcd leader, it can undo another
+/// update at the same moment.
+/// </para>
+/// </remarks>
 internal sealed class LearnerChanges(
     MemberCore core, RequestIntake intake, PeerPrograms programs, VersionMonitor versions) : IChangeRules
 {

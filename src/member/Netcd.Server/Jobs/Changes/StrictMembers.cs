@@ -8,6 +8,10 @@ namespace Netcd.Server.Jobs.Changes;
 /// Finds out whether a member runs etcd 3.7 or later, which ends on an entry with a string that is not UTF-8. A member
 /// that does not answer keeps its last answer, and counts as strict if it has never answered. Thread safe.
 /// </summary>
+/// <remarks>
+/// Answers are used for a second, and a change of members asks again. Fresher ones would not help: a member that moves
+/// to etcd 3.7 also reads the entries from before its move, so such names must be removed first.
+/// </remarks>
 /// <param name="host">This member.</param>
 /// <param name="peers">Asks the others; null without peers.</param>
 /// <param name="timeout">How long a member may take to answer, and how long the answers are used.</param>

@@ -8,7 +8,11 @@ namespace Netcd.Server.Jobs.Corruption;
 /// compactions. It determines which members differ in the same way as etcd 3.6, so that Go and netcd leaders raise the
 /// same alarms. Upstream: server/etcdserver/corrupt.go.
 /// </summary>
-/// <remarks>Only one check may run at a time.</remarks>
+/// <remarks>
+/// Only one check may run at a time. It does not compare the hash of a revision without keys after a compaction,
+/// because by etcd's rule equal members can have two different hashes there. It still compares the revisions, and the
+/// next hash with a key.
+/// </remarks>
 internal sealed class CorruptionChecker(ICorruptionHost host, TimeSpan timeout, IMemberLog? log)
 {
     private long _latestRevisionChecked;

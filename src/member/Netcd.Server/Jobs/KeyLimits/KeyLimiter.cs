@@ -12,6 +12,11 @@ namespace Netcd.Server.Jobs.KeyLimits;
 /// <remarks>
 /// <see cref="TryAdmit"/> is quick, and can only let a request pass. If it does not, the caller waits for a read index
 /// and asks <see cref="Decide"/>. So a member that lags never takes an update for a new key.
+/// <para>
+/// The quick check counts every put as a new key, in both branches, together with the proposals that are under way.
+/// While every prefix has much room, a put is not matched with the rules, and counts for every prefix until it is
+/// applied.
+/// </para>
 /// </remarks>
 public sealed class KeyLimiter(MvccStore store, KeyLimitSource source)
 {

@@ -6,6 +6,10 @@ namespace Netcd.Server.Jobs.KeyLimits;
 /// What the member knows of one limited prefix: an upper bound of its keys, and how many more are in proposals that it
 /// has not applied yet. Thread safe.
 /// </summary>
+/// <remarks>
+/// The bound is the last count plus all keys that the store has created since, also those of a snapshot. Near the
+/// limit, the prefix is counted again.
+/// </remarks>
 internal sealed class PrefixAccount(byte[] prefix)
 {
     private const long NotCounted = long.MaxValue / 2;

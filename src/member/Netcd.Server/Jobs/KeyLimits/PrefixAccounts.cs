@@ -7,6 +7,10 @@ namespace Netcd.Server.Jobs.KeyLimits;
 /// The accounts of the prefixes that were written lately. Wildcards let clients make up prefixes, so idle accounts are
 /// dropped when the table has grown. Thread safe.
 /// </summary>
+/// <remarks>
+/// A put finds its account without the lock: in its rule, if that has no wildcards, or by a checksum, after which the
+/// prefix is compared. An account is closed in one atomic step before it is dropped, and then takes no reservation.
+/// </remarks>
 internal sealed class PrefixAccounts
 {
     private const int AccountBytes = 200;

@@ -7,6 +7,7 @@ namespace Netcd.Server.Jobs.Leasing;
 /// that time, so it keeps the promise of every renewal that has such a proof. Thread safe.
 /// </summary>
 /// <remarks>
+/// Without it, a leader that was replaced without noticing could renew a lease that its successor lets expire early.
 /// etcd asks only whether Raft has just ticked. That is also true after a pause, and while late answers arrive.
 /// </remarks>
 internal sealed class LeadershipProof(ILeaseHost host, TimeProvider time, TimeSpan electionTimeout)

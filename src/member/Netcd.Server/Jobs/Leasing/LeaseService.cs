@@ -9,6 +9,11 @@ namespace Netcd.Server.Jobs.Leasing;
 /// leader. Neither goes through Raft. Thread safe. Upstream: LeaseRenew and LeaseTimeToLive of
 /// server/etcdserver/v3_server.go, server/lease/leasehttp/http.go.
 /// </summary>
+/// <remarks>
+/// A follower asks the new leader at once when the leader changes. That is safe because a renewal may be carried out
+/// twice, and only the primary lessor answers. The path without a wait makes the same checks in the same order, and
+/// begins again the long way if one fails.
+/// </remarks>
 internal sealed class LeaseService(
     ILeaseHost host, Lessor lessor, IPeerClient? peers, LeaderLookup leaders, LeadershipProof proof)
 {

@@ -9,6 +9,12 @@ namespace Netcd.Server.Loops.Persisting;
 /// Writes the log while the raft loop goes on (ADR 5). Whatever arrives during a sync is the next batch. It completes
 /// its work in order, so a count tells the raft loop what is durable.
 /// </summary>
+/// <remarks>
+/// A leader sends entries before it has written them, but counts its own copy only after the sync. Votes and
+/// acknowledgements leave after the sync, and nothing unsynced is applied. The end of a write does not always wake the
+/// raft loop: that loop says before it sleeps whether it could use the write, and otherwise collects it with its next
+/// input.
+/// </remarks>
 internal sealed class LogLoop : ILoop
 {
     // Null stands for a flush, which is posted only while the loop has no other work.

@@ -13,6 +13,9 @@ namespace Netcd.Server.Loops.Persisting;
 /// snapshot or catches up: it needs everything that was written in the meantime; otherwise it would need one snapshot
 /// after the other. Part of the raft loop.
 /// </summary>
+/// <remarks>
+/// Only applied entries leave memory. They are found on disk by index and term, and a failed read leads to a snapshot.
+/// </remarks>
 /// <param name="storage">The log as raft sees it.</param>
 /// <param name="log">The log on disk.</param>
 /// <param name="options">How much to keep.</param>

@@ -15,6 +15,11 @@ namespace Netcd.Server.Loops.Persisting;
 /// Makes appends durable. Many go into one write and one sync, and the messages that depend on them are sent only
 /// afterwards. The log loop and the raft loop both call it, and <see cref="PendingWrites"/> lets only one at a time.
 /// </summary>
+/// <remarks>
+/// A new commit index alone is written later, because a start takes it from the database, and Raft finds the rest
+/// again. One that covers a change of members is synced before anybody acts on it. The only voter writes its commit
+/// index behind the entries in the same write, because one copy is a quorum.
+/// </remarks>
 internal sealed class LogWriter(
     WriteAheadLog log,
     MemberStatus status,

@@ -8,6 +8,7 @@ namespace Netcd.Server.Loops.Shared;
 /// Hands the scan of the last received database to the applier. The file gets and loses its name under the same lock,
 /// because two leaders may send different files for one snapshot. Thread safe.
 /// </summary>
+/// <remarks>The applier takes a scan only if its meta equals the file's. Otherwise it makes one.</remarks>
 internal sealed class ReceivedScan(IDisk disk)
 {
     private readonly Lock _lock = new();

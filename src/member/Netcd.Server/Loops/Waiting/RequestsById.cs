@@ -7,6 +7,7 @@ namespace Netcd.Server.Loops.Waiting;
 /// A dictionary of pending requests. Ids are consecutive and requests end in about their order, so most lie in a ring.
 /// One thread adds them and another removes them, and each then reads memory in order. Not thread safe.
 /// </summary>
+/// <remarks>A slot keeps its whole id, and a request whose slot is taken goes to an ordinary dictionary.</remarks>
 internal sealed class RequestsById
 {
     // A free slot has no waiter.

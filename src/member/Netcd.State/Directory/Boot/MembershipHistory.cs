@@ -14,6 +14,7 @@ namespace Netcd.State.Directory.Boot;
 /// The membership as of the last entry in the database, from the newest snapshot, the log after it and the decisions
 /// that the database records.
 /// </summary>
+/// <remarks>The database says which changes were made, so they are not decided again (ADR 18).</remarks>
 public sealed class MembershipHistory
 {
     private readonly HashSet<LogIndex> _ambiguous = [];

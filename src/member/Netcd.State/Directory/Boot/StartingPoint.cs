@@ -12,6 +12,10 @@ namespace Netcd.State.Directory.Boot;
 /// The snapshot from which a member's log is read. Usually it is the newest <c>.snap</c> file that the log confirms.
 /// etcd 3.8 writes only the log's record, and then the database supplies the members. Finding it changes no file.
 /// </summary>
+/// <remarks>
+/// The database is used only if it covers the snapshot, and both name the same members. Raft ignores the changes that
+/// they already include.
+/// </remarks>
 /// <param name="Snapshot">Empty if the log is read from its first entry.</param>
 /// <param name="MembersIndex">
 /// The entry as of which the snapshot has members and configuration. Those from the database are newer than its index.

@@ -16,6 +16,8 @@ namespace Netcd.State.Machine.Auth;
 /// A token has 16 characters chosen by the member that proposed the login, a dot, and the index of the entry before the
 /// login's. A member that has not applied that entry yet therefore knows that it must wait. The applier does not walk
 /// the tokens, of which there can be very many: each login looks at a few random ones.
+/// So an expired or revoked token may stay for a while. Every use checks the expiry, and a mark that the tokens of one
+/// user share.
 /// </remarks>
 /// <param name="lifetime">--auth-token-ttl.</param>
 /// <param name="time">The clock for expiry.</param>

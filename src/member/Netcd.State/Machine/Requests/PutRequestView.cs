@@ -5,6 +5,10 @@ using Netcd.Base.Protobuf;
 namespace Netcd.State.Machine.Requests;
 
 /// <summary>etcdserverpb.PutRequest read in place: the spans are slices of the parsed message.</summary>
+/// <remarks>
+/// The views of requests expect the canonical form, which is the only one that handlers get. Entries of etcd members
+/// have that form too, and their unknown fields are skipped.
+/// </remarks>
 [StructLayout(LayoutKind.Auto)]
 public ref struct PutRequestView
 {

@@ -4,6 +4,10 @@ using Netcd.Base.Protobuf;
 namespace Netcd.State.Machine.Requests;
 
 /// <summary>etcdserverpb.RangeRequest read in place: the spans are slices of the parsed message.</summary>
+/// <remarks>
+/// A range_end that is present but empty means one key. That is what protobuf defines, and what etcd does in writes. In
+/// a read, etcd returns all following keys, past any permission.
+/// </remarks>
 [StructLayout(LayoutKind.Auto)]
 public ref struct RangeRequestView
 {

@@ -11,6 +11,10 @@ namespace Netcd.Store.Watch.Events;
 /// <remarks>
 /// The queue is limited. If nobody wants a change, or if the queue is full, the change is only marked as skipped, by
 /// its revision. The notifier then reads it from history instead.
+/// <para>
+/// A compaction removes nothing before the notifier has read it. If a leader's snapshot lacks such revisions, the
+/// watchers are canceled as compacted.
+/// </para>
 /// </remarks>
 internal sealed class RecentChanges
 {

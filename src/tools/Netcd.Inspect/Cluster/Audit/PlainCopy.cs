@@ -6,6 +6,7 @@ using Netcd.Base.Protobuf;
 namespace Netcd.Inspect.Cluster.Audit;
 
 /// <summary>The bytes of a secret or a config map in plain text, found by the way in which they begin.</summary>
+/// <remarks>A file is searched in pieces that overlap by more than the largest secret.</remarks>
 /// <param name="IsSecret">Whether it is a secret, and not a config map.</param>
 /// <param name="Bytes">The object. It is incomplete if its end was overwritten.</param>
 public sealed record PlainCopy(bool IsSecret, ReadOnlyMemory<byte> Bytes)

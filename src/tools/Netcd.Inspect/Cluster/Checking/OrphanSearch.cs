@@ -10,6 +10,9 @@ namespace Netcd.Inspect.Cluster.Checking;
 /// Finds objects whose namespace, definition or owners are gone. Whatever cannot be read, such as an encrypted owner or
 /// one that another API server keeps, counts as present.
 /// </summary>
+/// <remarks>
+/// It remembers the UIDs of up to 10,000 owners, which stay valid because all reads are at one revision.
+/// </remarks>
 /// <param name="registry">The API server's own prefix, at a fixed revision.</param>
 internal sealed class OrphanSearch(ClusterRegistry registry)
 {
