@@ -118,6 +118,8 @@ group_benchmarks() {
     bench/run "$name" --help > /dev/null; done; [ -n "$name" ]'
   check 1m "help of the benchmarks" bash -ec "$help"
   check 5m "load generator" bench/run compare --bare "${row[@]}"
+  check 5m "load with TLS" bench/run compare --tls --bare --no-go "${row[@]}"
+  check 5m "capacity" bash -ec 'bench/run capacity --only=bare --nodes=20 --seconds=1 | grep "^| bare | 20 |"'
   check 5m "load of a cluster" bench/run compare --members=3 "${row[@]}"
   check 5m "stalls" bench/run compare --no-go --only=Kubernetes --nodes=20 --seconds=1 --rounds=1 --stalls
   check 5m "fail-over" bench/run failover --rounds=1

@@ -92,12 +92,11 @@ internal sealed class ServerUnderLoad : IDisposable
     /// <summary>Starts a <see cref="Capacity.BareStore"/> without waiting.</summary>
     public static ServerUnderLoad LaunchBare(string file, BenchCertificates tls)
     {
-        // The client's certificate is valid for a server too.
         var client = NewUrl(tls);
         string[] arguments =
         [
             typeof(ServerUnderLoad).Assembly.Location, "bare-store", $"--endpoint={client}", $"--sync-file={file}",
-            .. tls.ClientOptions,
+            .. tls.BareServerOptions,
         ];
         return new ServerUnderLoad("dotnet", arguments, client);
     }

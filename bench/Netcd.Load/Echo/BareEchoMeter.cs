@@ -17,12 +17,11 @@ internal static class BareEchoMeter
     /// <param name="file">A new file for the server. It is deleted afterwards.</param>
     public static async Task<double> MeasureAsync(EchoKind kind, long requests, BenchCertificates? tls, string file)
     {
-        // The client's certificate is valid for a server too.
-        string[] both = [$"--endpoint={ServerUnderLoad.NewUrl(tls)}", .. tls?.ClientOptions ?? []];
+        var endpoint = $"--endpoint={ServerUnderLoad.NewUrl(tls)}";
         string[] arguments =
         [
-            typeof(BareEchoMeter).Assembly.Location, "echo-server", .. both, $"--conns={kind.Connections}",
-            $"--sync-file={file}",
+            typeof(BareEchoMeter).Assembly.Location, "echo-server", endpoint, .. tls?.BareServerOptions ?? [],
+            $"--conns={kind.Connections}", $"--sync-file={file}",
         ];
         var start = new ProcessStartInfo("dotnet", arguments)
         {
@@ -35,7 +34,7 @@ internal static class BareEchoMeter
         try
         {
             LoadException.ThrowUnless(await server.StandardOutput.ReadLineAsync() is not null, "the echo server ended");
-            var dialer = new LoadDialer(new LoadOptions(both));
+            var dialer = new LoadDialer(new LoadOptions([endpoint, .. tls?.ClientOptions ?? []]));
             var calls = (int)Math.Max(1, requests / kind.Requests);
             await EchoClient.RunAsync(dialer, kind, (calls / 20) + kind.Calls.Length);
             var before = LoadSystemCalls.CpuSeconds(server.Id);
