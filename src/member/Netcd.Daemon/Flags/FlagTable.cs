@@ -354,7 +354,7 @@ internal static class FlagTable
             "Time between two checks of the whole database and the write-ahead log; 0 turns them off. Go etcd "
             + "does not have this flag, or the next one."),
         new("auto-repair", FlagKind.Bool, "true", "auto-repair", "Maintenance",
-            "Replace a damaged database with one that two other members agree on, at most once a day."),
+            "Replace a damaged database with a verified copy from another netcd member, at most once a day."),
         new("unsafe-no-fsync", FlagKind.Bool, "false", "unsafe-no-fsync", "Unsafe",
             "Do not flush files to disk. A crash of the machine then loses data."),
         new("force-new-cluster", FlagKind.Bool, "false", "force-new-cluster", "Unsafe",

@@ -24,7 +24,7 @@ internal static class TakeoverAnswer
         if (kinds.Count > 0 || seen.Started is not { IsRemoved: false })
         {
             return Note(
-                "takeover-no", "netcd cannot take this directory over.", reasons,
+                "takeover-no", "netcd cannot take this directory over as it is.", reasons,
                 "netcd would not serve this data as a member of its cluster.");
         }
 
