@@ -13,7 +13,7 @@ internal sealed record ListedDifference(string Words, string Reason, Func<TrustR
     [
         new("security level", "OpenSSL does not sign with a key below the system's security level",
             result => result is { Pki: { IsOwnPair: true, Leaf.Key.Kind: PoolKeyKind.Rsa1024 }, Netcd.HasEnded: true }),
-        new("An own pair that cannot complete a handshake", "Go sends a block that only the probe does not refuse",
+        new("A certificate and key of its own that cannot complete a handshake", "Go sends a block that only the probe does not refuse",
             result => result is { Pki.IsOwnPair: true, Netcd.HasEnded: true }
                 && (result.Pki.Has("own certificate file [False] [an empty block]")
                     || result.Pki.Has("own certificate file [False] [no certificate in its block]"))),
