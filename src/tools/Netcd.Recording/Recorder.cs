@@ -128,13 +128,14 @@ public sealed class Recorder(
         IWriterLock writerLock, CancellationToken cancellation)
     {
         var catalog = await BackupCatalog.ReadAsync(store, cancellation);
-        if (catalog.Snapshots is [.., { IsEncrypted: true }] && options.Recipients.Count == 0)
+        var archive = new BackupArchive(store, catalog, []);
+        if (options.Recipients.Count == 0 && await archive.IsEncryptedAsync(cancellation))
         {
             throw new BackupException(
                 $"the backup in {store.Location} is encrypted: give --recipient, or choose another place");
         }
 
-        var resume = await ResumePoint.FindAsync(new BackupArchive(store, catalog, []), report, cancellation);
+        var resume = await ResumePoint.FindAsync(archive, report, cancellation);
         if (Earliest(resume) > time.GetUtcNow() + SteadyClock.StepMax)
         {
             report.Warn(

@@ -76,6 +76,31 @@ public sealed class BackupArchive(IBackupStore store, BackupCatalog catalog, IRe
         }
     }
 
+    /// <summary>Returns whether the newest snapshot or the newest sound segment is encrypted.</summary>
+    /// <remarks>A snapshot is stored after its segments, so a killed writer can leave only those.</remarks>
+    /// <exception cref="IOException">The store failed.</exception>
+    public async Task<bool> IsEncryptedAsync(CancellationToken cancellation)
+    {
+        if (catalog.Snapshots is [.., { IsEncrypted: true }])
+        {
+            return true;
+        }
+
+        foreach (var name in catalog.Segments.Reverse())
+        {
+            try
+            {
+                return (await FetchAsync(name, cancellation)).Header.IsEncrypted;
+            }
+            catch (DamagedFileException)
+            {
+                // The one before it tells.
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Returns a task for each segment, in order. The next ones are already on their way.</summary>
     public IEnumerable<Task<SegmentFile>> FetchAll(IReadOnlyList<ChangesName> names, CancellationToken cancellation)
     {

@@ -28,7 +28,7 @@ internal sealed class RecordedPlace : IDisposable
 
     public string Location => _directory.File("backup");
 
-    public IReadOnlyList<AgeIdentity> Identities { get; init; } = [];
+    public IReadOnlyList<AgeIdentity> Identities { get; set; } = [];
 
     /// <summary>The report of the last run.</summary>
     public RecorderReport Report { get; private set; }
