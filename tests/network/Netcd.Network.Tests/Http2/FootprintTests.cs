@@ -77,13 +77,19 @@ public class FootprintTests
         connection.Process(
             Join(Hello, WindowUpdate(0, 1 << 30), HeadersRaw(1, IndexingBlock, EndHeaders), Data(1, 12, EndStream)), 0);
         RunRequests(connection, request, 3, 2000);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        RunRequests(connection, request, 10_003, 4000);
 
-        // The runtime itself may allocate a little while it recompiles hot code.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1000);
+        // The runtime itself may allocate once, while it recompiles hot code. Garbage of the requests shows in every round.
+        // So does a list that grows by doubling, because each round is longer than all before it.
+        Assert.InRange(Math.Min(Round(10_003, 4000), Round(20_003, 8000)), 0, 1000);
         Assert.False(connection.IsClosed, connection.CloseReason);
         Assert.Equal(0, connection.OpenStreams);
+
+        long Round(int firstStreamId, int count)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            RunRequests(connection, request, firstStreamId, count);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
     }
 
     private static void RunRequests(Http2Connection connection, byte[] request, int firstStreamId, int count)

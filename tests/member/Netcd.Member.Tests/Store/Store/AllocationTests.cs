@@ -19,9 +19,16 @@ public sealed class AllocationTests
 
         var answer = new byte[1000];
         ReadMany(opened.Store, answer, 2000);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        ReadMany(opened.Store, answer, 2000);
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100);
+
+        // The runtime itself may allocate once, while it recompiles hot code. Garbage of the reads shows in every round.
+        Assert.InRange(Math.Min(Round(2000), Round(4000)), 0, 100);
+
+        long Round(int count)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            ReadMany(opened.Store, answer, count);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
     }
 
     [Fact]
