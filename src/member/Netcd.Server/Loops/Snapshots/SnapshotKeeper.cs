@@ -232,17 +232,19 @@ internal sealed class SnapshotKeeper(
     private void ReleaseLog() => _log.ReleaseTo(LogIndex.Min(_saved, new LogIndex(Volatile.Read(ref _unneeded))));
 
     // A snapshot makes the database of a member in quarantine useless, and that may be the last copy. So only the size
-    // of the log calls for one, which takes a sound leader with clients.
+    // of the log calls for one, which takes a sound leader with clients. The log may be long already when a quarantine
+    // begins, and an election's entry may begin another segment. So it must grow by at least one whole segment more.
     private bool IsDiskSnapshotDue(LogIndex applied) =>
         _saving == Saving.Idle && applied > _onDisk
         && (core.State.LacksDatabase
-            ? !_isHeld && IsLogLong() && HasIntervalPassed()
+            ? !_isHeld && IsLogLong(furtherSegments: 2) && HasIntervalPassed()
             : _need == Need.Forced
                 || ((_need == Need.Wanted || _isWantedForLog || applied > _onDisk + core.Options.SnapshotCount
                     || IsLogLong()) && HasIntervalPassed()));
 
     // A start reads and checks the log after the snapshot, and a few thousand large values make that gigabytes.
-    private bool IsLogLong() => _log.StartOfLast(MemberLimits.SegmentsReplayedMax) > _onDisk;
+    private bool IsLogLong(int furtherSegments = 0) =>
+        _log.StartOfLast(MemberLimits.SegmentsReplayedMax + furtherSegments) > _onDisk;
 
     private bool HasIntervalPassed() =>
         _takenAt is not { } last || core.Options.Time.GetElapsedTime(last) >= core.Options.SnapshotIntervalMin;
