@@ -82,6 +82,7 @@ internal sealed class DatabaseRepair(
     {
         var hasLog = await HasLogAsync();
         var peers = await programs.SoundPeersAsync(core.Status.Leader);
+        housekeeper.Snapshots.HasSoundPeer = peers.Count > 0;
         var (obstacle, detail) = (LastingObstacle, "");
         if (obstacle == RepairObstacle.None)
         {

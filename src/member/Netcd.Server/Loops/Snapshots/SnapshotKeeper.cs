@@ -22,6 +22,7 @@ internal sealed class SnapshotKeeper(
     Action forcedSaved)
 {
     private readonly WriteAheadLog _log = boot.Log;
+    private readonly LogIndex _beforeStart = boot.Log.StartOfLast(1);
     private LogIndex _onDisk = boot.Snapshot.Metadata.Index;
     private LogIndex _inMemory = boot.Snapshot.Metadata.Index;
     private long? _takenAt;
@@ -36,6 +37,7 @@ internal sealed class SnapshotKeeper(
     // The newest snapshot on disk.
     private LogIndex _saved;
     private volatile bool _isHeld;
+    private volatile bool _hasSoundPeer;
     private volatile bool _isWantedForLog;
 
     // The next snapshot. Only the applier writes it: up in Raise, and back to None in Made and Installed.
@@ -59,6 +61,13 @@ internal sealed class SnapshotKeeper(
     {
         get => _isHeld;
         set => _isHeld = value;
+    }
+
+    /// <summary>Whether a member without a quarantine has answered the last attempt to repair. Thread safe.</summary>
+    internal bool HasSoundPeer
+    {
+        get => _hasSoundPeer;
+        set => _hasSoundPeer = value;
     }
 
     /// <summary>Whether a forced snapshot is not on disk yet. Thread safe.</summary>
@@ -231,20 +240,24 @@ internal sealed class SnapshotKeeper(
 
     private void ReleaseLog() => _log.ReleaseTo(LogIndex.Min(_saved, new LogIndex(Volatile.Read(ref _unneeded))));
 
-    // A snapshot makes the database of a member in quarantine useless, and that may be the last copy. So only the size
-    // of the log calls for one, which takes a sound leader with clients. The log may be long already when a quarantine
-    // begins, and an election's entry may begin another segment. So it must grow by at least one whole segment more.
     private bool IsDiskSnapshotDue(LogIndex applied) =>
         _saving == Saving.Idle && applied > _onDisk
         && (core.State.LacksDatabase
-            ? !_isHeld && IsLogLong(furtherSegments: 2) && HasIntervalPassed()
+            ? !_isHeld && IsLogTooLongForQuarantine() && HasIntervalPassed()
             : _need == Need.Forced
                 || ((_need == Need.Wanted || _isWantedForLog || applied > _onDisk + core.Options.SnapshotCount
                     || IsLogLong()) && HasIntervalPassed()));
 
     // A start reads and checks the log after the snapshot, and a few thousand large values make that gigabytes.
-    private bool IsLogLong(int furtherSegments = 0) =>
-        _log.StartOfLast(MemberLimits.SegmentsReplayedMax + furtherSegments) > _onDisk;
+    private bool IsLogLong() => _log.StartOfLast(MemberLimits.SegmentsReplayedMax) > _onDisk;
+
+    // A snapshot makes the database of a member in quarantine useless, and that may be the last copy. So only the size
+    // of the log calls for one, with two segments to spare. Without a sound peer, the segments from before this start
+    // do not count. No clients write then, so the last member that goes into quarantine keeps its database. They are
+    // not ignored always, because a kubelet that restarts the member every few minutes would let the log grow for ever.
+    private bool IsLogTooLongForQuarantine() =>
+        _log.StartOfLast(MemberLimits.SegmentsReplayedMax + 2)
+        > (_hasSoundPeer ? _onDisk : LogIndex.Max(_onDisk, _beforeStart));
 
     private bool HasIntervalPassed() =>
         _takenAt is not { } last || core.Options.Time.GetElapsedTime(last) >= core.Options.SnapshotIntervalMin;
