@@ -29,6 +29,7 @@ internal sealed class DatabaseRepair(
     private bool _isSourceBusy;
     private (int Count, long At) _transfers;
     private bool _isDone;
+    private bool _hasSeenLeader;
     private DatabaseRecheck? _recheck;
     private (RepairObstacle Obstacle, string Advice) _logged;
 
@@ -60,7 +61,19 @@ internal sealed class DatabaseRepair(
             return;
         }
 
-        var isFetched = !IsBackingOff && await TryFetchAsync();
+        var isFetched = false;
+        if (!IsBackingOff)
+        {
+            var hasLog = await HasLogAsync();
+            var peers = await programs.SoundPeersAsync(core.Status.Leader);
+            if (hasLog && YieldsToSnapshot(peers.Exists(peer => peer.Member.Id == core.Status.Leader)))
+            {
+                return;
+            }
+
+            isFetched = await TryFetchAsync(hasLog, peers);
+        }
+
         if (isFetched || await IsSoundAgainAsync(_recheck))
         {
             (_isDone, core.Damage.Obstacle) = (true, RepairObstacle.None);
@@ -78,11 +91,18 @@ internal sealed class DatabaseRepair(
         return isSound;
     }
 
-    private async Task<bool> TryFetchAsync()
+    // A kubelet may restart the member every few minutes, each time during a transfer or a check, and the log would
+    // grow for ever. So if the first leader after a start is sound, a snapshot that is due comes first. A later leader
+    // does not count: it may be the first to return after a fault of all disks, and this member may be about to follow.
+    private bool YieldsToSnapshot(bool isLeaderSound)
     {
-        var hasLog = await HasLogAsync();
-        var peers = await programs.SoundPeersAsync(core.Status.Leader);
-        housekeeper.Snapshots.HasSoundPeer = peers.Count > 0;
+        var isFirst = !_hasSeenLeader;
+        _hasSeenLeader = true;
+        return isFirst && isLeaderSound && housekeeper.Snapshots.CountEarlierSegments();
+    }
+
+    private async Task<bool> TryFetchAsync(bool hasLog, List<(ClusterMember Member, bool IsConfirmed)> peers)
+    {
         var (obstacle, detail) = (LastingObstacle, "");
         if (obstacle == RepairObstacle.None)
         {

@@ -37,7 +37,7 @@ internal sealed class SnapshotKeeper(
     // The newest snapshot on disk.
     private LogIndex _saved;
     private volatile bool _isHeld;
-    private volatile bool _hasSoundPeer;
+    private volatile bool _countsEarlierSegments;
     private volatile bool _isWantedForLog;
 
     // The next snapshot. Only the applier writes it: up in Raise, and back to None in Made and Installed.
@@ -63,13 +63,6 @@ internal sealed class SnapshotKeeper(
         set => _isHeld = value;
     }
 
-    /// <summary>Whether a member without a quarantine has answered the last attempt to repair. Thread safe.</summary>
-    internal bool HasSoundPeer
-    {
-        get => _hasSoundPeer;
-        set => _hasSoundPeer = value;
-    }
-
     /// <summary>Whether a forced snapshot is not on disk yet. Thread safe.</summary>
     internal bool IsForced => _need == Need.Forced || _saving == Saving.Forced;
 
@@ -90,6 +83,17 @@ internal sealed class SnapshotKeeper(
 
     /// <summary>Saves a snapshot soon, but not before the minimum time between two has passed.</summary>
     internal void Want() => Raise(Need.Wanted);
+
+    /// <summary>
+    /// In quarantine, lets the segments from before the start count toward a snapshot too. Returns whether the log is
+    /// long enough for one then. Thread safe.
+    /// </summary>
+    internal bool CountEarlierSegments()
+    {
+        _countsEarlierSegments = true;
+        Remind();
+        return IsLogTooLongForQuarantine(boot.Snapshot.Metadata.Index);
+    }
 
     /// <summary>Called from time to time, because a snapshot that had to wait is due without another entry.</summary>
     internal void RemindIfWaiting()
@@ -243,7 +247,7 @@ internal sealed class SnapshotKeeper(
     private bool IsDiskSnapshotDue(LogIndex applied) =>
         _saving == Saving.Idle && applied > _onDisk
         && (core.State.LacksDatabase
-            ? !_isHeld && IsLogTooLongForQuarantine() && HasIntervalPassed()
+            ? !_isHeld && IsLogTooLongForQuarantine(_onDisk) && HasIntervalPassed()
             : _need == Need.Forced
                 || ((_need == Need.Wanted || _isWantedForLog || applied > _onDisk + core.Options.SnapshotCount
                     || IsLogLong()) && HasIntervalPassed()));
@@ -252,12 +256,11 @@ internal sealed class SnapshotKeeper(
     private bool IsLogLong() => _log.StartOfLast(MemberLimits.SegmentsReplayedMax) > _onDisk;
 
     // A snapshot makes the database of a member in quarantine useless, and that may be the last copy. So only the size
-    // of the log calls for one, with two segments to spare. Without a sound peer, the segments from before this start
-    // do not count. No clients write then, so the last member that goes into quarantine keeps its database. They are
-    // not ignored always, because a kubelet that restarts the member every few minutes would let the log grow for ever.
-    private bool IsLogTooLongForQuarantine() =>
+    // of the log calls for one, with two segments to spare, and at first only what has come since the start. Only the
+    // clients of a sound member write that much, so the last member that goes into quarantine keeps its database.
+    private bool IsLogTooLongForQuarantine(LogIndex snapshot) =>
         _log.StartOfLast(MemberLimits.SegmentsReplayedMax + 2)
-        > (_hasSoundPeer ? _onDisk : LogIndex.Max(_onDisk, _beforeStart));
+        > (_countsEarlierSegments ? snapshot : LogIndex.Max(snapshot, _beforeStart));
 
     private bool HasIntervalPassed() =>
         _takenAt is not { } last || core.Options.Time.GetElapsedTime(last) >= core.Options.SnapshotIntervalMin;

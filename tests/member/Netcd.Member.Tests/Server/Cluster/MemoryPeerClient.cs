@@ -13,6 +13,12 @@ namespace Netcd.Server.Tests.Cluster;
 internal sealed class MemoryPeerClient(
     Func<string, IPeerService?> find, Func<string?> program, Func<MemberId> learner, Func<bool> isOlder) : IPeerClient
 {
+    /// <summary>Whether a request for a database never ends. Otherwise it is refused.</summary>
+    internal Func<bool> HangsTransfers { get; init; } = static () => false;
+
+    public Task<bool> FetchDatabaseAsync(string peerUrl, Func<DatabaseOffer, IncomingSnapshot?> accept) =>
+        HangsTransfers() ? new TaskCompletionSource<bool>().Task : Task.FromResult(false);
+
     public Task<bool?> AcceptsCountedLearnersAsync(string peerUrl, CancellationToken cancellation) =>
         Task.FromResult<bool?>(find(peerUrl) is null ? null : program() is null && !isOlder());
 

@@ -57,6 +57,9 @@ internal sealed class TestCluster : IDisposable
     /// <summary>Whether members answer as builds of netcd that know no counted learners.</summary>
     internal bool RunsOlderNetcd { get; set; }
 
+    /// <inheritdoc cref="MemoryPeerClient.HangsTransfers"/>
+    internal bool HangsTransfers { get; set; }
+
     internal IEnumerable<TestMember> Running => _members.OfType<TestMember>();
 
     internal TestMember this[int member] =>
@@ -131,7 +134,10 @@ internal sealed class TestCluster : IDisposable
             Runtime = _processes[index],
             Transport = _transports[index],
             PeerClient = new MemoryPeerClient(
-                url => FindService(index, url), () => ProgramVersion, () => LearnerAtPeers, () => RunsOlderNetcd),
+                url => FindService(index, url), () => ProgramVersion, () => LearnerAtPeers, () => RunsOlderNetcd)
+            {
+                HangsTransfers = () => HangsTransfers,
+            },
             Seed = (ulong)index + 1,
         }));
     }
