@@ -62,11 +62,7 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
 
         public void ReportUnreachable(MemberId id)
         {
-            if (MachineOf(id) is { } to)
-            {
-                network.Link(run.Machine, to).Losses++;
-            }
-
+            CountLoss(id);
             host.ReportUnreachable(id);
         }
 
@@ -74,7 +70,11 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
 
         public void ReportRejectedDatabase() => host.ReportRejectedDatabase();
 
-        public void ReportDisconnected(MemberId id) => host.ReportDisconnected(id);
+        public void ReportDisconnected(MemberId id)
+        {
+            CountLoss(id);
+            host.ReportDisconnected(id);
+        }
 
         public void ReportRemovedFromCluster(MemberId by) => host.ReportRemovedFromCluster(by);
 
@@ -123,6 +123,15 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
             }
 
             return host.Receive(message);
+        }
+
+        // After either report, a leader probes the follower again.
+        private void CountLoss(MemberId id)
+        {
+            if (MachineOf(id) is { } to)
+            {
+                network.Link(run.Machine, to).Losses++;
+            }
         }
 
         private Machine? MachineOf(MemberId id)
