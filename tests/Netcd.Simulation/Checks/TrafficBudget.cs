@@ -16,13 +16,17 @@ internal sealed class TrafficBudget(World world)
     private readonly Dictionary<(MemberRun Leader, Machine To, MemberRun? Follower, Term Term), Sent> _sent = [];
     private readonly Dictionary<(MemberRun Leader, Machine To, Term Term), int> _lossesBefore = [];
 
+    // All of a term count, because a rejection of an empty probe may still be under way when the first entries are sent.
+    private readonly Dictionary<(Machine Leader, Machine Follower, Term Term), int> _rejections = [];
+
     public void Start() => world.Cluster.Sending += OnSending;
 
     private void OnSending(MemberRun run, Message message)
     {
         if (message is { Type: MessageType.AppResp, Reject: true } && MachineOf(message.To) is { } leader)
         {
-            world.Network.Link(leader, run.Machine).Losses += 2;
+            var rejected = (leader, run.Machine, message.Term);
+            _rejections[rejected] = _rejections.GetValueOrDefault(rejected) + 1;
         }
 
         // A repeated probe at the start of the log has the first entry, once in a tick.
@@ -34,7 +38,7 @@ internal sealed class TrafficBudget(World world)
 
         var (link, key) = (world.Network.Link(run.Machine, follower), (run, follower, follower.Run, message.Term));
 
-        // A rejection may arrive after the follower's process has ended.
+        // A loss may cause a repeat after the follower's process has ended.
         _lossesBefore.TryAdd((run, follower, message.Term), link.Losses);
         var sent = _sent.TryGetValue(key, out var known) ? known : _sent[key] = new Sent(_lossesBefore[(run, follower, message.Term)]);
         foreach (var entry in message.Entries.Span)
@@ -43,7 +47,7 @@ internal sealed class TrafficBudget(World world)
             sent.DifferentBytes += sent.Indexes.Add(entry.Index) ? EntryBytes + entry.Data.Length : 0;
         }
 
-        var losses = link.Losses - sent.LossesBefore;
+        var losses = link.Losses - sent.LossesBefore + (2 * _rejections.GetValueOrDefault((run.Machine, follower, message.Term)));
         if (sent.Bytes > (Multiple + losses) * sent.DifferentBytes)
         {
             world.Fail("traffic", $"{run.Machine.Name} has sent {follower.Name} {sent.Bytes} bytes for entries of {sent.DifferentBytes}, after {losses} losses");
