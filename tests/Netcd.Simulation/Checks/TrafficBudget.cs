@@ -6,7 +6,8 @@ namespace Netcd.Simulation.Checks;
 
 /// <summary>
 /// In one term, a leader sends a follower at most twice the bytes of the different entries among them. Each loss on that link allows
-/// them once more. A rejection allows them twice: in its probe, and again if an older acknowledgement follows, as in etcd.
+/// them once more. A rejection, or a loss that the transport reports, allows them twice: in its probe, and again if an older
+/// acknowledgement follows, as in etcd.
 /// </summary>
 internal sealed class TrafficBudget(World world)
 {

@@ -125,12 +125,12 @@ internal sealed class UnreliableTransport(SimNetwork network, MemberRun run) : I
             return host.Receive(message);
         }
 
-        // After either report, a leader probes the follower again.
+        // After either report, a leader probes the follower, and sends the entries again if an older acknowledgement follows.
         private void CountLoss(MemberId id)
         {
             if (MachineOf(id) is { } to)
             {
-                network.Link(run.Machine, to).Losses++;
+                network.Link(run.Machine, to).Losses += 2;
             }
         }
 
