@@ -32,6 +32,9 @@ internal sealed class Node
     /// <summary>Whether the node was merged into another or emptied, and is no longer part of the tree.</summary>
     public bool IsDetached { get; set; }
 
+    /// <summary>Whether the commit has begun to give the node its new pages.</summary>
+    public bool IsSpilled { get; set; }
+
     public int Count { get; private set; }
 
     public int KeysMin => IsLeaf ? 1 : PageFormat.MinKeysPerPage;

@@ -74,6 +74,11 @@ internal sealed class Rebalancer(WriteSpace space, WriteTree tree, double fillPe
         var index = IndexIn(parent, node);
         var left = index == 0 ? node : tree.Child(parent, index - 1);
         var right = index == 0 ? tree.Child(parent, 1) : node;
+        if (left == right)
+        {
+            throw space.MultipleReferences((ulong)right.Page.Start);
+        }
+
         if (left.IsLeaf != right.IsLeaf)
         {
             throw new CorruptionException(

@@ -32,6 +32,7 @@ internal sealed class Spiller(WriteSpace space, Dictionary<ulong, Node> nodes, d
     // Adds one slot to output for each page written: first key and page.
     private void Spill(Node node, Node output)
     {
+        node.IsSpilled = true;
         if (!node.IsLeaf)
         {
             SpillChildren(node);
@@ -60,6 +61,11 @@ internal sealed class Spiller(WriteSpace space, Dictionary<ulong, Node> nodes, d
         {
             if (nodes.TryGetValue(slot.ChildOrFlags, out var child))
             {
+                if (child.IsSpilled)
+                {
+                    throw space.MultipleReferences(slot.ChildOrFlags);
+                }
+
                 // Rebalancing has removed the nodes that this transaction emptied.
                 if (child.Count == 0)
                 {

@@ -1,3 +1,4 @@
+using Netcd.Base;
 using Netcd.Bbolt.Free;
 using Netcd.Bbolt.Pages;
 
@@ -39,6 +40,10 @@ internal sealed class WriteSpace(PageSource source, Arena arena, FreePages free)
             ? PageView.CreateInline(
                 Bytes(bucket.InlineLocation, bucket.InlineBytes), Source.Path, bucket.InlineLocation)
             : Source.Page(bucket.Root);
+
+    /// <summary>The error for a page that the tree reaches in two ways, or in a cycle.</summary>
+    public CorruptionException MultipleReferences(ulong page) =>
+        new($"{Source.Path}: page {page}", "multiple references");
 
     /// <summary>Copies an entry for a leaf.</summary>
     public Slot NewEntry(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, uint flags)
@@ -160,7 +165,7 @@ internal sealed class WriteSpace(PageSource source, Arena arena, FreePages free)
         {
             if ((ulong)span.Start < Source.Meta.HighWaterMark)
             {
-                Base.Invariant.Check(free.TryFree(span.Start, span.Count), $"page {span.Start} is already free");
+                Invariant.Check(free.TryFree(span.Start, span.Count), $"page {span.Start} is already free");
             }
         }
 

@@ -198,7 +198,7 @@ internal sealed class WriteTree
             Nodes.Add(page, child);
         }
 
-        return child;
+        return child.Parent == branch ? child : throw _space.MultipleReferences(page);
     }
 
     public void Forget(Node node) => Nodes.Remove((ulong)node.Page.Start);
@@ -373,6 +373,7 @@ internal sealed class WriteTree
 
     private void FreeBelow(ulong page, int depth)
     {
+        TreeSearch.CheckDepth(_space.Source, depth, page);
         if (Nodes.TryGetValue(page, out var node))
         {
             _space.Free(node.Page);
@@ -390,7 +391,6 @@ internal sealed class WriteTree
             return;
         }
 
-        TreeSearch.CheckDepth(_space.Source, depth, page);
         var view = _space.Source.Page(page);
         _space.Free(new Free.PageSpan((int)page, view.Overflow + 1));
         for (var i = 0; !view.IsLeaf && i < view.Count; i++)
