@@ -23,8 +23,8 @@ public sealed class SegmentCheck(IDisk disk, string directory, (ulong Sequence, 
     /// <summary>The damage in the newest damaged segment so far; null if there is none.</summary>
     public CorruptionException? Damage { get; private set; }
 
-    /// <summary>The first entry after that segment, if it is finished, and the number of its own file.</summary>
-    public (LogIndex? NextIndex, ulong Sequence) Damaged { get; private set; }
+    /// <summary>The number of that segment.</summary>
+    public ulong DamagedSequence { get; private set; }
 
     private bool IsAtLast => _index == _names.Count - 1;
 
@@ -57,7 +57,7 @@ public sealed class SegmentCheck(IDisk disk, string directory, (ulong Sequence, 
         }
         catch (CorruptionException damage)
         {
-            (Damage, Damaged) = (damage, (IsAtLast ? null : _names[_index + 1].FirstIndex, _names[_index].Sequence));
+            (Damage, DamagedSequence) = (damage, _names[_index].Sequence);
         }
 
         Dispose();

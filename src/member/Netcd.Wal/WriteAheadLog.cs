@@ -273,6 +273,19 @@ public sealed partial class WriteAheadLog : IDisposable
     }
 
     /// <summary>
+    /// The lowest entry from which a start reads only segments after the one with this number. Null if there is none.
+    /// After a new leader has cut entries off, a segment can have the name of an entry that is far off; that is none.
+    /// </summary>
+    public LogIndex? StartAfter(ulong sequence)
+    {
+        lock (_gate)
+        {
+            return _names.Where(name => name.Sequence > sequence && name.FirstIndex <= _lastIndex.Next)
+                .Min(static name => (LogIndex?)name.FirstIndex);
+        }
+    }
+
+    /// <summary>
     /// Releases the segments that only hold entries below <paramref name="index"/>, so that they can be purged. The
     /// segment with that entry and all later ones stay locked.
     /// </summary>

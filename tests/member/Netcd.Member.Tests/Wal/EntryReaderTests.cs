@@ -98,6 +98,27 @@ public sealed class EntryReaderTests
         Assert.Equal(new LogIndex(4), log.StartOfLast(20));
     }
 
+    [Fact]
+    public void A_segment_whose_first_entry_was_cut_off_is_no_start()
+    {
+        // Found by the simulator with seed 230073513. A member waited for that entry before it deleted a damaged segment.
+        using var log = WriteAheadLog.Create(NewDisk(), WalPath, "m"u8, SmallSegments);
+        for (ulong index = 1; index <= 10; index++)
+        {
+            AppendAndPersist(log, NewState(0), NewEntry(index, bytes: 5000));
+        }
+
+        Assert.Equal(new LogIndex(10), log.StartAfter(8));
+        Assert.Equal(new LogIndex(11), log.StartAfter(9));
+        Assert.Null(log.StartAfter(10));
+
+        AppendAndPersist(log, NewState(0) with { Term = new Term(2) }, new Entry(new Term(2), new LogIndex(3), EntryType.Normal, default));
+        Assert.Null(log.StartAfter(8));
+
+        Assert.NotNull(log.TryStartSegment());
+        Assert.Equal(new LogIndex(4), log.StartAfter(8));
+    }
+
     private static Entry[] Expected(ulong first, ulong last) =>
         [.. Enumerable.Range((int)first, (int)(last - first + 1)).Select(index => NewEntry((ulong)index, bytes: 500))];
 }

@@ -108,7 +108,7 @@ internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, Request
 
     private void Conclude(SegmentCheck check)
     {
-        var (snapshot, (next, sequence)) = (housekeeper.Log.LastSnapshot, check.Damaged);
+        var (snapshot, sequence) = (housekeeper.Log.LastSnapshot, check.DamagedSequence);
         var ofSnapshot = housekeeper.SnapshotFiles.FindDamage(snapshot);
         _repair = null;
         if (ofSnapshot is not null)
@@ -117,7 +117,7 @@ internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, Request
         }
         else if (check.Damage is not null && core.Options.WalFilesMax > 0)
         {
-            _repair = () => TryDrop(next, sequence);
+            _repair = () => TryDrop(sequence);
         }
 
         core.Damage.NoteLog((ofSnapshot ?? check.Damage)?.Message);
@@ -135,13 +135,13 @@ internal sealed class LogScrub(MemberCore core, Housekeeper housekeeper, Request
         return isSaved;
     }
 
-    private bool TryDrop(LogIndex? next, ulong sequence)
+    private bool TryDrop(ulong sequence)
     {
         var log = housekeeper.Log;
-        if (next is not { } first)
+        if (log.StartAfter(sequence) is not { } first)
         {
-            // It is the segment that is being written.
-            var hasEnded = log.End.Sequence > sequence || log.TryStartSegment() is not null;
+            // Usually it is the segment that is being written.
+            var hasEnded = log.TryStartSegment() is not null;
             housekeeper.PrepareLog();
             return hasEnded;
         }
