@@ -17,6 +17,34 @@ public sealed class WrongChildTests
 
     private static IEnumerable<int> Branches => Enumerable.Range(2, (Image.Length / PageBytes) - 2).Where(static page => Image[(page * PageBytes) + 8] == 1);
 
+    private static int FirstLeaf => BitConverter.ToInt32(Image, (Branches.First() * PageBytes) + 16 + 8);
+
+    [Fact]
+    public void A_put_refuses_a_leaf_that_it_has_reached_through_another_branch()
+    {
+        var corruption = Assert.Throws<CorruptionException>(() => Write(Branches.ElementAt(1), slot: 0, FirstLeaf, static transaction =>
+        {
+            for (var i = 0; i < Keys; i++)
+            {
+                transaction.CreateBucket("key"u8).Put(Key(i), [1]);
+            }
+
+            Assert.Fail("all puts have succeeded");
+        }));
+        Assert.Equal(($"{TestDatabase.Path}: page {FirstLeaf}", "multiple references"), (corruption.Place, corruption.Problem));
+    }
+
+    [Fact]
+    public void A_commit_refuses_to_merge_a_leaf_with_itself()
+    {
+        var corruption = Assert.Throws<CorruptionException>(() => Write(Branches.First(), slot: 1, FirstLeaf, static transaction =>
+        {
+            transaction.CreateBucket("key"u8).Delete(Key(0));
+            transaction.CreateBucket("key"u8).Delete(Key(1));
+        }));
+        Assert.Equal(($"{TestDatabase.Path}: page {FirstLeaf}", "multiple references"), (corruption.Place, corruption.Problem));
+    }
+
     [Fact]
     public void A_commit_refuses_a_branch_that_is_its_own_child()
     {
