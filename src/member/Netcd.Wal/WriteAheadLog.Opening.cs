@@ -119,6 +119,11 @@ public sealed partial class WriteAheadLog
             replay.ReadTail(segments[^1]);
             return new LockedLog(
                 replay.Content(),
+                () =>
+                {
+                    RewriteUnsynced(segments, replay);
+                    segments[^1].Sync();
+                },
                 () => Continue(disk, directory, options ?? WalOptions.Default, segments, replay),
                 () => CloseAll(segments));
         }
@@ -203,11 +208,16 @@ public sealed partial class WriteAheadLog
             BrokenCopy.Keep(disk, directory, segments[^1]);
         }
 
-        // After a crash or a failed sync, some of this may be in the page cache only. Sync it before anything depends
-        // on it.
-        CachedBytes.Rewrite(segments[^1].File, replay.SyncedOffset, replay.Offset - replay.SyncedOffset);
+        RewriteUnsynced(segments, replay);
         segments[^1].ZeroToEnd(replay.Offset, options.SegmentSizeBytes);
         return new WriteAheadLog(disk, directory, options, segments, replay, content.Metadata.ToArray());
+    }
+
+    // After a crash or a failed sync, the last records may be in the page cache only. The caller must sync them before
+    // anything depends on them.
+    private static void RewriteUnsynced(List<Segment> segments, LogReplay replay)
+    {
+        CachedBytes.Rewrite(segments[^1].File, replay.SyncedOffset, replay.Offset - replay.SyncedOffset);
     }
 
     private static void ReadSegments(List<Segment> segments, LogReplay replay)

@@ -67,7 +67,7 @@ internal static class StoppedMember
         {
             // The callback does nothing, because a failed commit also throws, and there is no server to stop.
             var recovery = new DatabaseRecovery(options, layout, damage, static _ => { });
-            return (recovery.Examine(files, snapshot), recovery.Open(files, snapshot));
+            return (recovery.Examine(files, snapshot), recovery.Open(files, snapshot, log: null));
         }
         catch (CorruptionException corruption)
         {

@@ -7,6 +7,7 @@ using Netcd.State.Directory.Files;
 using Netcd.State.Directory.Flags;
 using Netcd.Store.Schema;
 using Netcd.Store.Storage;
+using Netcd.Wal;
 using Netcd.Wal.Snapshots;
 
 namespace Netcd.State.Directory.Boot;
@@ -19,16 +20,22 @@ namespace Netcd.State.Directory.Boot;
 public sealed class DatabaseRecovery(
     DirectoryOptions options, DataLayout layout, DamageKeeper damage, Action<Exception> onFatal)
 {
-    /// <summary>Reads the database that <see cref="Open(SnapshotDirectory, Snapshot)"/> is going to open.</summary>
+    /// <summary>Reads the database that a start with this snapshot is going to open.</summary>
     /// <exception cref="MemberStartException">The database is older than the snapshot, or missing.</exception>
     public DatabaseOutline Examine(SnapshotDirectory snapshots, Snapshot snapshot) =>
         Find(snapshots, snapshot).Outline;
 
+    /// <param name="snapshots">The snapshot files.</param>
+    /// <param name="snapshot">The one from which the log is read.</param>
+    /// <param name="log">The log that confirms it; null for a tool that works on a copy.</param>
     /// <exception cref="MemberStartException">The database is older than the snapshot, or missing.</exception>
-    public Backend Open(SnapshotDirectory snapshots, Snapshot snapshot)
+    public Backend Open(SnapshotDirectory snapshots, Snapshot snapshot, LockedLog? log)
     {
         if (Find(snapshots, snapshot).Path is var path && path != layout.Database)
         {
+            // A kill may have left the confirmation in the cache only. If a power cut took it back after the swap, the
+            // database would be ahead of the log, which looks like lost entries.
+            log?.Sync();
             SwapIn(path, snapshot);
         }
 

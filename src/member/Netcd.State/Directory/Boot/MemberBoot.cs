@@ -155,7 +155,7 @@ public sealed class MemberBoot
         var (snapshot, history) = (stored.Start.Snapshot, stored.History);
         var backend = stored.IsStandIn
             ? StandInDatabase.Create(_options, _layout, stored.Database, history.View, stored.Applied, _lifetime.Fail)
-            : _database.Open(snapshots, snapshot);
+            : _database.Open(snapshots, snapshot, stored.Log);
         var (parts, log) = OpenState(backend, stored, plan, snapshots);
         _report.LogIdentity(stored.Metadata, plan.State.Commit);
         VoterCheck.Report(_options.Log, history.View, history.Findings);

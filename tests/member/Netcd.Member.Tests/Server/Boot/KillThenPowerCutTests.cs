@@ -36,6 +36,55 @@ public sealed class KillThenPowerCutTests
         }
     }
 
+    // Found by the simulator with seed 230082544. The database was ahead of the log then, so the member abstained.
+    [Fact]
+    public void A_start_installs_a_received_database_only_after_its_record_in_the_log_is_durable()
+    {
+        var isWaiting = true;
+        for (var change = 0; isWaiting; change++)
+        {
+            using var cluster = TestCluster.Found(3, FollowerSnapshotTests.Small);
+            var laggard = FollowerSnapshotTests.LeaveBehind(cluster);
+            var disk = cluster.DiskOf(laggard);
+            cluster.Network.Heal();
+            cluster.StepUntil(() => HasReceivedDatabase(disk));
+            disk.CutPowerAtChange(disk.Changes + change);
+            cluster.Until(() => disk.IsOff);
+            cluster.Stop(laggard);
+            disk.ForgetProcess();
+            isWaiting = HasReceivedDatabase(disk);
+
+            foreach (var left in PowerCutsDuringStart(cluster, laggard, disk))
+            {
+                cluster.Start(laggard, left);
+                Assert.False(cluster[laggard].Member.RaftLoop.Node.LacksLostEntries, $"killed at change {change}");
+                cluster.Stop(laggard);
+            }
+        }
+    }
+
+    private static bool HasReceivedDatabase(SimDisk disk) =>
+        disk.List("/data/member/snap").Any(name => name.EndsWith(".snap.db", StringComparison.Ordinal));
+
+    // Kills each start one change later than the one before, until one succeeds.
+    private static List<SimDisk> PowerCutsDuringStart(TestCluster cluster, int member, SimDisk disk)
+    {
+        for (var left = new List<SimDisk>(); ; disk.ForgetProcess())
+        {
+            disk.CutPowerAtChange(disk.Changes + left.Count);
+            try
+            {
+                cluster.Start(member, disk);
+                cluster.Stop(member);
+                return left;
+            }
+            catch (IOException) when (disk.IsOff)
+            {
+                left.Add(disk.CrashKeepNothing());
+            }
+        }
+    }
+
     private static MemberOptions SmallSegments(MemberOptions options) =>
         options with { Wal = options.Wal with { SegmentSizeBytes = 4096, ZeroAheadBytes = 4096, ZeroNextBytes = 2048 } };
 
