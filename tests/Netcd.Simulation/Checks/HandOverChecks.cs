@@ -53,15 +53,19 @@ internal sealed class HandOverChecks(World world)
             : node.CommitIndex > seen.Commit ? world.Now
             : seen.UncommittedSince ?? world.Now;
 
+        // A leader that stops or is in quarantine counts its attempts under that reason, also if its disk hangs.
+        var attempts = handOvers + run.Member.HandOver.Counts[(int)HandOverReason.Stop]
+            + run.Member.HandOver.Counts[(int)HandOverReason.Quarantine];
+
         // A write of the commit index alone also shows that the disk does not hang.
         var written = (node.DurableIndex, run.Member.RaftLoop.Writes.Loop.Completed);
-        if (seen.BehindSince is null || written != seen.Written || handOvers > seen.HandOvers
+        if (seen.BehindSince is null || written != seen.Written || attempts > seen.Attempts
             || world.Now - seen.UncommittedSince > CommitWaitMax || !CanAct(run))
         {
             seen.OutrunSince = world.Now;
         }
 
-        (seen.Commit, seen.Written, seen.HandOvers) = (node.CommitIndex, written, handOvers);
+        (seen.Commit, seen.Written, seen.HandOvers, seen.Attempts) = (node.CommitIndex, written, handOvers, attempts);
         if (world.Now - seen.OutrunSince > OutrunMax && run.Process.PausedUntil <= seen.OutrunSince)
         {
             world.Fail("hand-over", $"{run.Machine.Name} still leads, although only its followers have written since {seen.OutrunSince}");
@@ -79,6 +83,8 @@ internal sealed class HandOverChecks(World world)
         public (LogIndex Durable, long Writes) Written { get; set; }
 
         public int HandOvers { get; set; }
+
+        public int Attempts { get; set; }
 
         public bool HasLagged { get; set; }
 
