@@ -11,7 +11,8 @@ internal static class OptionalReleases
     {
         ServerKind.NetcdD163c43 => Path.Combine(Programs.Peers, "netcd-d163c43"),
         ServerKind.Netcd020 => Path.Combine(Programs.Peers, "netcd-d729b865"),
-        ServerKind.NetcdLastRelease => Path.Combine(Programs.Peers, "netcd-96a27f5f"),
+        ServerKind.Netcd96a27f5f => Path.Combine(Programs.Peers, "netcd-96a27f5f"),
+        ServerKind.Netcd030 => Path.Combine(Programs.Peers, "netcd-95409bc7"),
         _ => null,
     };
 

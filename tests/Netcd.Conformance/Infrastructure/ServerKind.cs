@@ -30,8 +30,11 @@ public enum ServerKind
     /// <summary>netcd 0.2.0, the last release without checksums.</summary>
     Netcd020,
 
-    /// <summary>The last state of netcd that must stay compatible, which <c>tools/get-released</c> builds too.</summary>
-    NetcdLastRelease,
+    /// <summary>netcd 0.2.1-dev.86, the first state with checksums that must stay compatible.</summary>
+    Netcd96a27f5f,
+
+    /// <summary>netcd 0.3.0.</summary>
+    Netcd030,
 
     /// <summary>netcd's server as <c>dotnet build</c> leaves it. It needs an installed .NET runtime.</summary>
     NetcdBuilt,

@@ -19,13 +19,15 @@ public sealed class ReleaseSwapTests(ITestOutputHelper output)
     public Task A_cluster_moves_to_netcd_and_on_to_etcd_3_7(ServerKind first, string version) =>
         SwapAsync(first, (ServerKind.Netcd, version), (ServerKind.Go37, "3.7.0"));
 
-    [ReleaseTheory(ServerKind.NetcdD163c43, ServerKind.Netcd020, ServerKind.NetcdLastRelease)]
-    [InlineData(ServerKind.NetcdD163c43,     "3.5", 20)]
-    [InlineData(ServerKind.NetcdD163c43,     "3.6", 20)]
-    [InlineData(ServerKind.Netcd020,         "3.5", 0)]
-    [InlineData(ServerKind.Netcd020,         "3.7", 20)]
-    [InlineData(ServerKind.NetcdLastRelease, "3.5", 0)]
-    [InlineData(ServerKind.NetcdLastRelease, "3.7", 20)]
+    [ReleaseTheory(ServerKind.NetcdD163c43, ServerKind.Netcd020, ServerKind.Netcd96a27f5f, ServerKind.Netcd030)]
+    [InlineData(ServerKind.NetcdD163c43,  "3.5", 20)]
+    [InlineData(ServerKind.NetcdD163c43,  "3.6", 20)]
+    [InlineData(ServerKind.Netcd020,      "3.5", 0)]
+    [InlineData(ServerKind.Netcd020,      "3.7", 20)]
+    [InlineData(ServerKind.Netcd96a27f5f, "3.5", 0)]
+    [InlineData(ServerKind.Netcd96a27f5f, "3.7", 20)]
+    [InlineData(ServerKind.Netcd030,      "3.5", 0)]
+    [InlineData(ServerKind.Netcd030,      "3.7", 20)]
     public Task A_cluster_of_released_netcd_moves_to_this_one_and_back(ServerKind released, string highest, int pauseMs) =>
         SwapAsync(released, [$"--max-cluster-version={highest}"], [(ServerKind.Netcd, highest + ".0"), (released, highest + ".0")], pauseMs);
 
